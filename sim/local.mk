@@ -12,10 +12,11 @@ include sim/companion/local.mk
 include sim/hooks/local.mk
 include sim/linux/local.mk
 include sim/carriers/local.mk
+include sim/engine/local.mk
 if LINUX
 include sim/requests/local.mk
+include sim/containers/local.mk
 endif
-include sim/engine/local.mk
 include sim/history/local.mk
 include sim/anomalies/local.mk
 include sim/linearizability/local.mk

@@ -11,7 +11,7 @@
 
 #include "sim/carriers/diversion.h"
 #include "sim/companion/trace_words.h"
-#include "sim/engine/world_visit.h"
+#include "sim/containers/world_visit.h"
 #include "sim/run/node_files.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/util/command_words.h"

@@ -5,11 +5,6 @@
 #include <unistd.h>
 
 #include "sim/companion/companion.h"
-#include "sim/engine/tcp.h"
-#include "sim/engine/world.h"
-#include "sim/engine/world_private.h"
-#include "sim/engine/world_visit.h"
-#include "sim/engine/world_volumes.h"
 #include "sim/findings/findings.h"
 #include "sim/findings/page/findings_page.h"
 #include "sim/image/image.h"
@@ -71,18 +66,6 @@ RunSnapshots *run_snapshots_new(const Scenario *scenario,
                                 const RunOptions *options, unsigned jobs,
                                 unsigned variants) { return NULL; }
 bool run_snapshots_try(const RunBody *work, int *status) { return false; }
-bool tcp_idle_drop(Cell *cell, unsigned line, SimTime time) { return false; }
-void tcp_idle_end_silence(Cell *cell, unsigned line) {}
-void world_hosts_begin(World *world) {}
-void world_hosts_move(const World *world, Cell *cell) {}
-void world_requests_hold_stream(World *world, unsigned line) {}
-void world_requests_read(World *world)
-{ world->error = world->error ?: g_strdup("reading requests " NEEDS); }
-bool world_setup_holds(const World *world) { return false; }
-WorldSetup *world_setup_new(const Scenario *scenario) { return NULL; }
-void world_visit_skip(World *world, const Record *record) {}
-WorldVolumes *world_volumes_new(const CellWorld *shared, Queue *queue)
-{ return NULL; }
 
 /* Such a scenario does not reach these. */
 #define REFUSE(name)                                                           \
@@ -97,10 +80,7 @@ REFUSE(commands_companion_copy)
 REFUSE(compose_keys_at)
 REFUSE(core_file_list_symbols)
 REFUSE(core_file_write)
-REFUSE(exchange_log_failed)
-REFUSE(exchange_log_free)
 REFUSE(exchange_log_host)
-REFUSE(exchange_log_observe)
 REFUSE(findings_free)
 REFUSE(findings_json)
 REFUSE(findings_junit)
@@ -116,29 +96,7 @@ REFUSE(retest_checkout)
 REFUSE(retest_finding)
 REFUSE(retest_finding_runs)
 REFUSE(retest_finding_shares)
-REFUSE(tcp_cut_end_silence)
-REFUSE(tcp_flow_delivered)
-REFUSE(tcp_flow_network_changed)
-REFUSE(tcp_flow_new)
-REFUSE(tcp_flow_push)
-REFUSE(tcp_flow_reset)
-REFUSE(tcp_flow_segment)
-REFUSE(tcp_idle_note)
-REFUSE(tcp_socket_effect)
-REFUSE(tcp_socket_input)
-REFUSE(tcp_timer_ring)
-REFUSE(tcp_timer_set)
-REFUSE(template_rounds_new)
 REFUSE(tries_record_text)
 REFUSE(try_runs_free)
-REFUSE(world_hosts_observe)
-REFUSE(world_hosts_replace_next)
-REFUSE(world_requests_all)
-REFUSE(world_requests_apply)
-REFUSE(world_requests_linger)
-REFUSE(world_requests_twin)
-REFUSE(world_setup_observe)
 REFUSE(world_visit_ask)
-REFUSE(world_volumes_free)
-REFUSE(world_volumes_observe)
 /* clang-format on */

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/carriers/crash_box.h"
+#include "sim/engine/flow.h"
 #include "sim/engine/tcp.h"
 #include "sim/linux/mailbox.h"
 #include "sim/scenario/scenario_command.h"
@@ -165,7 +166,8 @@ static void
 on_segment(Cell *cell, Event event)
 {
     event.kind = EVENT_CHUNK;
-    if (tcp_flow_segment(cell, event.data) && !must_wait(cell, &event)) {
+    if (cell->world->flows->segment(cell, event.data) &&
+        !must_wait(cell, &event)) {
         deliver(cell, &event);
     }
 }
@@ -194,7 +196,7 @@ deliver(Cell *cell, const Event *event)
     case EVENT_STREAM_ROOM:
         return tcp_room(cell, event);
     case EVENT_SOCKET:
-        return tcp_socket_input(cell, event);
+        return cell->world->flows->socket_input(cell, event);
     case EVENT_TIMER:
         return on_timer(cell, event);
     case EVENT_MEMORY:

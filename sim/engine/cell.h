@@ -53,10 +53,10 @@ typedef enum EventKind {
     EVENT_OBEYED,        /* obeyed: the answer to an order (PROBE_FAULT) */
     EVENT_GONE,          /* see Record.client_gone */
     EVENT_SIGNAL,        /* a fault has changed Cell.processes */
-    EVENT_SEGMENT,       /* of a flow, see tcp_flow.h; data = Chunk */
+    EVENT_SEGMENT,       /* of a flow, see flow.h; data = Chunk */
     EVENT_SOCKET,        /* stream, with channel */
     EVENT_VISIT,         /* local, for a kernel; data = Bytes, NULL to boot */
-    EVENT_VOLUME,        /* as EVENT_VISIT, with boot; from world_volumes.h */
+    EVENT_VOLUME,        /* as EVENT_VISIT, with boot; from world_volumes.c */
     EVENT_HOST,          /* host: its new byte in Cell.hosts */
     EVENT_BURST,         /* at a downlink: the sender's stream, with size */
     EVENT_BURST_PASSED,  /* at its sender, with the payload of the burst */
@@ -157,6 +157,7 @@ typedef struct CellWorld {
     NodeId fatal_node;
     uint64_t fatal_input;
     const CarrierDeath *fatal_death;
+    const struct FlowOps *flows; /* from the WorldPlugin, for Linux programs */
 } CellWorld;
 
 /* The facts of one event. It is no GArray, because each event has about two

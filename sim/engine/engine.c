@@ -16,7 +16,6 @@
 #include "sim/engine/setting_hint.h"
 #include "sim/engine/window.h"
 #include "sim/engine/world_bursts.h"
-#include "sim/engine/world_visit.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/scenario/scenario_programs.h"
 #include "sim/scenario/selector.h"
@@ -404,7 +403,7 @@ engine_leave(Engine *engine)
 
     while (engine->window != NULL &&
            (record = window_next(engine->window)) != NULL) {
-        world_visit_skip(engine->world, record);
+        world_skip(engine->world, record);
     }
     cell_output_reset(engine->shared.output);
     return engine->world;

@@ -25,7 +25,7 @@ libsim_a_SOURCES += %D%/resolve.c %D%/resolve.h
 libsim_a_SOURCES += %D%/statements.c %D%/statements.h
 libsim_a_SOURCES += %D%/tcp.c %D%/tcp.h
 libsim_a_SOURCES += %D%/tcp_burst.c %D%/tcp_datagram.c
-libsim_a_SOURCES += %D%/tcp_dial.c
+libsim_a_SOURCES += %D%/tcp_dial.c %D%/flow.h
 libsim_a_SOURCES += %D%/tcp_ports.c
 libsim_a_SOURCES += %D%/tcp_private.h
 libsim_a_SOURCES += %D%/tcp_read.c
@@ -52,21 +52,3 @@ HOST_FILES += %D%/pace %D%/workers
 
 EXTRA_DIST += %D%/README.md
 libsim_a_SOURCES += %D%/world_holds.c %D%/world_holds.h
-
-if LINUX
-libsim_a_SOURCES += %D%/exchange_log.c %D%/exchange_log.h
-libsim_a_SOURCES += %D%/exchange_origin.c %D%/exchange_origin.h
-libsim_a_SOURCES += %D%/tcp_cut.c
-libsim_a_SOURCES += %D%/tcp_flow.c %D%/tcp_flow.h
-libsim_a_SOURCES += %D%/tcp_idle.c
-libsim_a_SOURCES += %D%/tcp_socket.c
-libsim_a_SOURCES += %D%/tcp_timer.c
-libsim_a_SOURCES += %D%/world_hosts.c
-libsim_a_SOURCES += %D%/world_requests.c
-libsim_a_SOURCES += %D%/world_sender.c %D%/world_sender.h
-libsim_a_SOURCES += %D%/world_setup.c
-libsim_a_SOURCES += %D%/template_rounds.c %D%/template_rounds.h
-libsim_a_SOURCES += %D%/world_visit.c %D%/world_visit.h
-libsim_a_SOURCES += %D%/world_volumes.c %D%/world_volumes.h
-libsim_a_SOURCES += %D%/world_work.c %D%/world_work.h
-endif

@@ -4,7 +4,7 @@
 #include "sim/engine/tcp.h"
 
 #include "sim/engine/cell_private.h"
-#include "sim/engine/tcp_flow.h"
+#include "sim/engine/flow.h"
 #include "sim/util/streams.h"
 
 static bool find(const Cell *cell, LinkId link, unsigned *position);
@@ -227,7 +227,8 @@ tcp_abort(Cell *cell, StreamEnd *end)
     if (end->flow == NULL) {
         reset_in_order(cell, end);
     } else if (end->flow->received > 0 && !end->flow->broken) {
-        tcp_flow_reset(cell, end->link, end->instance, end->last_arrival);
+        cell->world->flows->reset(cell, end->link, end->instance,
+                                  end->last_arrival);
     }
     tcp_drop(cell, end);
 }
@@ -295,7 +296,7 @@ tcp_reset(Cell *cell, const Event *event)
     }
     told = !end->closing;
     if (told && end->flow != NULL && end->flow->dropped_by != 0) {
-        tcp_idle_note(cell, end);
+        cell->world->flows->idle_note(cell, end);
     }
     tcp_abandon(cell, end);
     if (told) {
@@ -572,7 +573,7 @@ tcp_add(Cell *cell, LinkId link, uint64_t instance)
         streams_make(cell->world->seed, "stream.read", cell->id, instance);
     end->unacked = g_array_new(FALSE, FALSE, sizeof(Unacked));
     if (cell->world->scenario->expect.commands) {
-        end->flow = tcp_flow_new(cell, link);
+        end->flow = cell->world->flows->make(cell, link);
     }
     g_ptr_array_insert(cell->streams, (int)position, end);
     return end;

@@ -16,7 +16,7 @@
  * its state answers with a reset. A machine without power does not answer. When
  * it is back, or after network.stream.reset, the sender is reset.
  *
- * If a Linux program is at one end, tcp_flow.h adds its sockets' rules. */
+ * If a Linux program is at one end, flow.h adds its sockets' rules. */
 #ifndef SEEDBED_TCP_H
 #define SEEDBED_TCP_H
 
@@ -78,9 +78,6 @@ bool tcp_room(Cell *cell, const Event *event);
 void tcp_window(Cell *cell, const Event *event);
 void tcp_retry(Cell *cell, LinkId link, uint64_t instance);
 void tcp_dead(Cell *cell, const Event *event);
-bool tcp_socket_input(Cell *cell, const Event *event);
-/* Returns true if @chunk goes on to tcp_chunk(). Otherwise takes it. */
-bool tcp_flow_segment(Cell *cell, Chunk *chunk);
 
 /* The process ended before it read the chunk of @event. If the chunk opened a
  * connection, the peer gets the same answer as if it had arrived after that. */
@@ -102,15 +99,5 @@ void tcp_unblock(Cell *cell);
 /* The process has ended. Resets the streams whose chunks a block holds. */
 void tcp_forget_blocked(Cell *cell);
 void tcp_free(Cell *cell);
-
-/* The fault drop-idle with the number @line begins, and ends. Only the world
- * may call these, because they reach both ends. The first returns true if it
- * has found a connection that was silent for @time. */
-bool tcp_idle_drop(Cell *cell, unsigned line, SimTime time);
-void tcp_idle_end_silence(Cell *cell, unsigned line);
-/* Likewise for a @fault with FAULT_REQUEST. The first returns false if the
- * connection is gone. */
-bool tcp_cut(Cell *caller, LinkId link, const Fault *fault);
-void tcp_cut_end_silence(Cell *cell, unsigned line);
 
 #endif

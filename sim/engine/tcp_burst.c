@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Puts the segments of all kinds of stream on their links. */
 #include "sim/engine/cell_private.h"
-#include "sim/engine/tcp_flow.h"
+#include "sim/engine/flow.h"
 
 /* Linux keeps only a few packets of each socket in the queue of a device (TCP
  * small queues), so others pass between them. A stream's turn is three packets

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What only streams on CHANNEL_TCP do: a program accepts or refuses them,
  * closes one half, or resets them. nodes/ports.h has the rules. */
-#include "sim/engine/tcp_flow.h"
+#include "sim/engine/flow.h"
 
 static void queue_control(Cell *cell, StreamEnd *end, ChunkKind kind,
                           uint64_t seq);
@@ -77,7 +77,7 @@ tcp_ports_close(Cell *cell, StreamEnd *end, uint64_t seq)
     if (!end->shut) {
         queue_control(cell, end, CHUNK_FIN, seq);
     } else if (end->flow != NULL) {
-        tcp_timer_set(cell, end);
+        cell->world->flows->timer_set(cell, end);
     } else if (end->unsent->length == 0) {
         tcp_finish(cell, end, MAX(end->last_arrival, cell->now + 1));
     }
@@ -143,7 +143,7 @@ tcp_ports_effect(Cell *cell, const Effect *effect)
     if (effect->local.to != CHANNEL_TCP ||
         effects_parts_size(effect) != sizeof opening) {
         return cell->world->scenario->expect.commands &&
-               tcp_socket_effect(cell, effect);
+               cell->world->flows->socket_effect(cell, effect);
     }
     effects_parts_gather(effect, (uint8_t *)&opening);
     if (!link_is_stream(opening.link) || !ports_is_tcp(opening.link) ||

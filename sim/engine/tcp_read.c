@@ -3,7 +3,7 @@
  * With network.stream.read, the program gets it in pieces of random sizes, as
  * from a socket. */
 #include "sim/engine/cell_private.h"
-#include "sim/engine/tcp_flow.h"
+#include "sim/engine/flow.h"
 
 static void read_chunk(Cell *cell, StreamEnd *end, Chunk *chunk);
 static void read_data(Cell *cell, StreamEnd *end, Chunk *chunk);
@@ -70,7 +70,7 @@ read_data(Cell *cell, StreamEnd *end, Chunk *chunk)
     }
     chunk->read += bytes.size;
     if (end->flow != NULL) {
-        tcp_flow_delivered(cell, end, bytes.size);
+        cell->world->flows->delivered(cell, end, bytes.size);
     }
     cell_scrap(cell, bytes_ref(chunk->bytes));
     cell->out->input.kind = INPUT_MESSAGE;

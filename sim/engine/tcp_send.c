@@ -2,7 +2,7 @@
 /* The sending half of a stream: a queue of chunks, and the time-outs between
  * step programs. The program gets an input when its buffer has room again. */
 #include "sim/engine/cell_private.h"
-#include "sim/engine/tcp_flow.h"
+#include "sim/engine/flow.h"
 
 static void account(Cell *cell, StreamEnd *end, uint64_t size, SimTime at);
 static void settle(Cell *cell, StreamEnd *end);
@@ -115,7 +115,7 @@ void
 tcp_send_queued(Cell *cell, StreamEnd *end)
 {
     if (end->flow != NULL) {
-        tcp_flow_push(cell, end);
+        cell->world->flows->push(cell, end);
         return;
     }
     if (RARE((cell->block & FACT_BLOCK_SEND) != 0)) {
@@ -288,10 +288,10 @@ tcp_retry(Cell *cell, LinkId link, uint64_t instance)
             wake(cell, end);
             return;
         }
-        tcp_flow_push(cell, end);
+        cell->world->flows->push(cell, end);
     }
     if (end != NULL && end->flow != NULL) {
-        tcp_timer_ring(cell, end);
+        cell->world->flows->timer_ring(cell, end);
     }
 }
 
@@ -349,7 +349,7 @@ tcp_network_changed(Cell *cell, SimTime at)
         NodeId peer = link_peer(end->link);
 
         if (end->flow != NULL) {
-            tcp_flow_network_changed(cell, end);
+            cell->world->flows->network_changed(cell, end);
         } else if (end->retrying &&
                    cell_link_check(cell, peer, cell_link(cell, peer)) ==
                        PARTITION_OPEN &&

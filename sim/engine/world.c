@@ -10,6 +10,7 @@
 #include "sim/scenario/plan_point.h"
 #include "sim/scenario/plan_read.h"
 #include "sim/scenario/scenario_command.h"
+#include "sim/scenario/scenario_source.h"
 #include "sim/scenario/shared_start.h"
 #include "sim/util/streams.h"
 
@@ -25,6 +26,59 @@ static void on_cycle(World *world, unsigned index);
 static void take_facts(World *world);
 static void resolve(World *world, Active *active);
 static bool two_sides(const World *world, const Active *active);
+
+WorldPlugin world_plugin;
+
+void
+world_set_part(World *world, const WorldPart *part, bool wanted)
+{
+    const WorldPart **at = world->parts, **last = at + WORLD_PARTS_MAX;
+
+    while (*at != NULL && (*at)->rank < part->rank) {
+        at++;
+    }
+    g_assert(*at == NULL || *at == part || (*at)->rank != part->rank);
+    if (wanted && *at != part) {
+        g_assert(last[-1] == NULL);
+        memmove(at + 1, at, (size_t)(last - at) * sizeof(void *));
+        *at = part;
+    } else if (!wanted && *at == part) {
+        g_assert(part->free == NULL);
+        memmove(at, at + 1, (size_t)(last - at) * sizeof(void *));
+    }
+}
+
+bool
+world_is_held(const World *world)
+{
+    for (const WorldPart *const *at = world->parts; *at != NULL; at++) {
+        if ((*at)->holds != NULL && (*at)->holds(world)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void
+world_skip(World *world, const Record *record)
+{
+    for (const WorldPart **at = world->parts; *at != NULL; at++) {
+        if ((*at)->sees_skipped) {
+            (*at)->observe(world, record);
+        }
+    }
+}
+
+void
+world_requests_read(World *world)
+{
+    if (world_plugin.read_requests != NULL) {
+        world_plugin.read_requests(world);
+    } else if (world->error == NULL) {
+        world->error =
+            g_strdup("the run has to read requests, " SCENARIO_NEEDS_LINUX);
+    }
+}
 
 bool
 world_handle(World *world, const Event *event, Record *record)
@@ -92,7 +146,9 @@ on_fault(World *world, unsigned index)
 
     if (!due && !active->begun && world_points_watch(world, active)) {
         active->begun = true;
-        world_requests_hold_stream(world, index);
+        if (world_plugin.kinds[fault->kind].waits != NULL) {
+            world_plugin.kinds[fault->kind].waits(world, active);
+        }
         return;
     }
     active->begun = true;
@@ -180,31 +236,19 @@ on_step(World *world)
     world_queue_step(world);
 }
 
-/* Switches a periodic block on or off, or goes on with an upgrade of images or
- * with an outage or a twin. */
+/* Switches a periodic block on or off, or lets a plugin go on with its line. */
 static void
 on_cycle(World *world, unsigned index)
 {
     Active *active = &world->actives[index];
+    FaultKind kind = active->fault->kind;
 
-    if (active->queued != NULL && world_hosts_replace_next(world, active)) {
-        g_autofree char *text =
-            g_strdup_printf("upgrade goes on with n%u", active->replaces);
-
-        world_say(world, FACT_FAULT, active, text);
+    if (!fault_kind_is(kind, FAULT_CYCLES)) {
+        g_assert(world_plugin.kinds[kind].goes_on != NULL);
+        world_plugin.kinds[kind].goes_on(world, active);
+    } else if (active->in_force) {
+        world_apply_block(world, active);
     }
-    if (active->fault->kind == FAULT_REQUEST_TWIN) {
-        world_requests_twin(world, active);
-        return;
-    }
-    if (!active->in_force || active->queued != NULL) {
-        return;
-    }
-    if (active->fault->kind == FAULT_REQUEST_OUTAGE) {
-        world_requests_apply(world, active);
-        return;
-    }
-    world_apply_block(world, active);
 }
 
 void
@@ -630,7 +674,7 @@ world_new(CellWorld *shared, const Plan *plan, Queue *queue)
     world->guide =
         world_guide_new(shared->scenario, plan, shared->own_seed, NULL);
     world->queue = queue;
-    world->volumes = world_volumes_new(shared, queue);
+    world_set_part(world, &world_guide_part, world->guide != NULL);
     world->statements = statements_new(shared->scenario->cluster_count);
     world->next_seq = 1;
     world->step_at = SIM_NEVER;
@@ -662,7 +706,9 @@ world_new(CellWorld *shared, const Plan *plan, Queue *queue)
     }
     world_count_configured(world);
     world_waits_begin(world);
-    world_hosts_begin(world);
+    if (world_plugin.make != NULL) {
+        world_plugin.make(world);
+    }
     world->shares = shared_start_awaits_clients(shared->scenario) &&
                     shared_start_is_shared(shared->scenario, shared->own_seed);
     world_bursts_begin(world);
@@ -673,6 +719,7 @@ world_new(CellWorld *shared, const Plan *plan, Queue *queue)
     world->calm_at = SIM_NEVER;
     if (shared->scenario->expect.back_within > 0) {
         world->services = g_new0(WorldService, hosts + 1);
+        world_set_part(world, &world_recovery_part, true);
     }
     return world;
 }
@@ -694,13 +741,14 @@ world_free(World *world)
     plan_free(world->plan);
     g_free(world->error);
     g_free(world->guide);
-    g_clear_pointer(&world->volumes, world_volumes_free);
+    for (const WorldPart **at = world->parts; *at != NULL; at++) {
+        if ((*at)->free != NULL) {
+            (*at)->free(world);
+        }
+    }
     g_clear_pointer(&world->points, g_tree_unref);
-    g_clear_pointer(&world->exchanges, exchange_log_free);
     g_free(world->waits);
     g_free(world->waiting);
-    g_free(world->setup);
-    g_free(world->rounds);
     g_free(world->services);
     g_clear_pointer(&world->quiets, g_array_unref);
     g_clear_pointer(&world->shared->ways, ways_free);

@@ -91,6 +91,9 @@ bool world_handle(World *world, const Event *event, Record *record);
  * leads and which faults mattered, and fills in the statements of the
  * record. */
 void world_observe(World *world, Record *record);
+/* For a record after the end of the run, which no observer gets. The replicas
+ * of shared volumes still need its changes. */
+void world_skip(World *world, const Record *record);
 
 /* Returns the least time that an event needs from one cell to another:
  * network.floor, or more if all links are certainly slower. It changes with the

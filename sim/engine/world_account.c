@@ -49,29 +49,8 @@ world_observe(World *world, Record *record)
     if ((record->absent_probes & PROBE_BIT(FAULT)) == 0) {
         world_orders_take(world, record);
     }
-    if (RARE(world->volumes != NULL)) {
-        world_volumes_observe(world->volumes, record);
-    }
-    if (RARE(world->has_points)) {
-        world_points_observe(world, record);
-    }
-    if (RARE(world->waits != NULL)) {
-        world_waits_observe(world, record);
-    }
-    if (RARE(world->setup != NULL)) {
-        world_setup_observe(world, record);
-    }
-    if (RARE(world->services != NULL)) {
-        world_recovery_observe(world, record);
-    }
-    if (RARE(world->has_hosts)) {
-        world_hosts_observe(world, record);
-    }
-    if (RARE(world->watches_clients)) {
-        world_bursts_observe(world, record);
-    }
-    if (RARE(world->guide != NULL)) {
-        world_guide_observe(world, record);
+    for (const WorldPart **part = world->parts; RARE(*part != NULL); part++) {
+        (*part)->observe(world, record);
     }
     if (world->counts[FAULT_MEMORY].applied > 0 && record->input != NULL) {
         observe_memory(world, record);

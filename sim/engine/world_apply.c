@@ -5,18 +5,9 @@
 #include "sim/engine/cell_private.h"
 #include "sim/engine/tcp.h"
 #include "sim/engine/world_private.h"
-#include "sim/image/image.h"
-#include "sim/linux/mailbox.h"
-#include "sim/linux/tap_wire.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/scenario/scenario_programs.h"
 #include "sim/util/streams.h"
-
-static bool
-has_items(char *const *list)
-{
-    return list != NULL && list[0] != NULL;
-}
 
 static const Active *latest_upgrade(const World *world, NodeId id);
 static const char *program_of(const World *world, const Fault *fault);
@@ -50,21 +41,6 @@ static void
 stop(G_GNUC_UNUSED World *world, Active *active, Cell *cell)
 {
     cell_stop(cell, (SimTime)active->fault->amount);
-}
-
-static void
-move(World *world, Active *active, Cell *cell)
-{
-    world_hosts_move(world, cell);
-    stop(world, active, cell);
-}
-
-static void
-replace(World *world, Active *active, Cell *cell)
-{
-    cell->replaced |= !cell->is_client && cell->group->command.like_docker &&
-                      cell->group->command.image != NULL;
-    move(world, active, cell);
 }
 
 static void
@@ -148,95 +124,6 @@ world_apply_block(World *world, Active *active)
     }
 }
 
-static void
-drop_idle(G_GNUC_UNUSED World *world, Active *active, Cell *cell)
-{
-    active->mattered |= tcp_idle_drop(cell, active->fault->number,
-                                      (SimTime)active->fault->amount);
-}
-
-static void
-end_idle(World *world, Active *active, G_GNUC_UNUSED Cell *cell)
-{
-    for (NodeId id = 1; id <= world->shared->host_count; id++) {
-        tcp_idle_end_silence(world->shared->cells[id], active->fault->number);
-    }
-}
-
-static void
-hit_request(World *world, Active *active)
-{
-    world_requests_apply(world, active);
-    world_state_recompute(world);
-}
-
-static void
-end_silence(World *world, Active *active, Cell *cell)
-{
-    tcp_cut_end_silence(cell, active->fault->number);
-    tcp_cut_end_silence(world->shared->cells[active->exchange->service],
-                        active->fault->number);
-}
-
-static void
-begin_call(World *world, Active *active)
-{
-    world_points_tell_call(world, active, true);
-}
-
-static void
-end_call(World *world, Active *active, G_GNUC_UNUSED Cell *cell)
-{
-    world_points_tell_call(world, active, false);
-}
-
-/* Does nothing unless @cell has a Linux program. */
-static void
-tell_kernel(World *world, Cell *cell, Channel channel, const void *data,
-            size_t size)
-{
-    if (scenario_command_of(world->shared->scenario, cell->id) != NULL) {
-        cell_emit(cell, cell->id, EVENT_CLASS_LINK, world->now + 1,
-                  cell_seq(cell), 0,
-                  &(Event){.kind = EVENT_VISIT,
-                           .local.channel = channel,
-                           .data = bytes_copy(data, size)});
-    }
-}
-
-static void
-end_tests(World *world, G_GNUC_UNUSED Active *active, Cell *cell)
-{
-    tell_kernel(world, cell, TAP_CHANNEL, &(TapOrder){.kind = TAP_END_TESTS},
-                sizeof(TapOrder));
-}
-
-static void
-tell_stall(World *world, const Active *active, Cell *cell, bool ends)
-{
-    const Fault *fault = active->fault;
-    MailboxStall stall = {.line = fault->number,
-                          .ends = ends,
-                          .salt = streams_key(world->shared->seed ^ fault->salt,
-                                              "fault.stall", fault->number, 0),
-                          .time = (SimTime)fault->amount};
-
-    g_strlcpy(stall.function, fault->function ?: "", sizeof stall.function);
-    tell_kernel(world, cell, MAILBOX_CHANNEL_STALL, &stall, sizeof stall);
-}
-
-static void
-begin_stall(World *world, Active *active, Cell *cell)
-{
-    tell_stall(world, active, cell, false);
-}
-
-static void
-end_stall(World *world, Active *active, Cell *cell)
-{
-    tell_stall(world, active, cell, true);
-}
-
 /* The program gets the smallest budget of all lines in force, or else that of
  * the scenario, now or at its next start. */
 static void
@@ -290,7 +177,6 @@ image_of(const Cell *cell, const char *program)
 bool
 world_apply_program(World *world, const Active *active, Cell *cell)
 {
-    const ScenarioCommand *command = &cell->group->command;
     const Active *latest = latest_upgrade(world, cell->id);
     const char *program = latest != NULL ? program_of(world, latest->fault)
                                          : cell->group->program;
@@ -301,12 +187,7 @@ world_apply_program(World *world, const Active *active, Cell *cell)
         return false; /* a later upgrade has replaced this one */
     }
     if (image_of(cell, program) != old) {
-        cell->replaced = true;
-        cell->stateless =
-            !command->like_docker && !has_items(command->volumes) &&
-            !has_items(command->copy) &&
-            !has_items(image_get(old ?: command->image, NULL)->volumes);
-        world_hosts_move(world, cell);
+        world_plugin.leave_image(world, cell, old);
     }
     cell->carrier->program = program;
     if (cell_runs(cell)) {
@@ -335,7 +216,7 @@ world_apply_upgrade(World *world, Active *active)
     }
     if (active->queued != NULL) {
         active->replaces = 0; /* going back does not wait for a broken image */
-        (void)world_hosts_replace_next(world, active);
+        (void)world_plugin.replace_images(world, active);
     }
 }
 
@@ -530,12 +411,9 @@ hurt_disk(World *world, const Fault *fault, Cell *cell)
     }
 }
 
-static const struct {
-    void (*hit)(World *world, Active *active, Cell *cell);
-    void (*begin)(World *world, Active *active);
-    void (*end)(World *world, Active *active, Cell *cell);
-} kinds[FAULT_KIND_COUNT] = {
-#define KIND(name, hit, begin, end, cost) [FAULT_##name] = {hit, begin, end},
+static const WorldKind kinds[FAULT_KIND_COUNT] = {
+#define KIND(name, hit, begin, end, cost)                                      \
+    [FAULT_##name] = {hit, begin, end, NULL, NULL},
 #include "sim/engine/world_kinds.def"
 #undef KIND
 };
@@ -556,9 +434,15 @@ world_apply_begin(World *world, Active *active)
             world->down[id]++;
             cell->held_down = true;
         }
+        if (active->nodes[id] && world_plugin.kinds[kind].hit != NULL) {
+            world_plugin.kinds[kind].hit(world, active, cell);
+        }
         if (active->nodes[id] && kinds[kind].hit != NULL) {
             kinds[kind].hit(world, active, cell);
         }
+    }
+    if (world_plugin.kinds[kind].begin != NULL) {
+        world_plugin.kinds[kind].begin(world, active);
     }
     if (kinds[kind].begin != NULL) {
         kinds[kind].begin(world, active);
@@ -570,6 +454,9 @@ world_apply_end(World *world, Active *active, Cell *cell)
 {
     FaultKind kind = active->fault->kind;
 
+    if (world_plugin.kinds[kind].end != NULL) {
+        world_plugin.kinds[kind].end(world, active, cell);
+    }
     if (kinds[kind].end != NULL) {
         kinds[kind].end(world, active, cell);
     }

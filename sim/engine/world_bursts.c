@@ -163,7 +163,7 @@ may_draw(const World *world, SimTime now)
 {
     return world->bursts.on && !world->shares && now >= world->origin &&
            now - world->origin >= world->shared->scenario->fault_start &&
-           world->calm_at == SIM_NEVER && !world_setup_holds(world) &&
+           world->calm_at == SIM_NEVER && !world_is_held(world) &&
            world->plan->number_max + BURST_FAULTS < world->bursts.number_limit;
 }
 
@@ -192,27 +192,23 @@ add_aimed(World *world, NodeId id, SimTime now, SimTime length)
  * each service gets one of its own. The odds against it grow with each answer,
  * which suits tests of any length. */
 void
-world_bursts_aim(World *world, const Exchange *answered)
+world_bursts_aim(World *world, NodeId id, bool commits, bool of_tests)
 {
     const Scenario *scenario = world->shared->scenario;
     WorldBursts *self = &world->bursts;
-    bool commits = answered->role == READER_COMMITS &&
-                   !(answered->write ?: answered)->idle;
-    NodeId id = answered->service;
     SimTime now = world->read_at;
     unsigned *odds;
 
     self->has_answers = true;
     if (self->aims == NULL || !may_draw(world, now) || self->silent_at == 0 ||
         id > scenario->node_count || now - world->origin < self->end ||
-        exchange_log_failed(answered) || !(commits || answered->of_tests)) {
+        id == 0 || !(commits || of_tests)) {
         return;
     }
     odds = &self->odds[scenario_node_group(scenario, id) - scenario->groups];
     if (self->aims == is_restart) {
-        self->writer = commits && !(self->writer && answered->of_tests)
-                           ? id
-                           : self->writer;
+        self->writer =
+            commits && !(self->writer && of_tests) ? id : self->writer;
     } else if (*odds > 0 &&
                stream_below(&self->stream, (*odds)++ * (commits ? 1ul : 4ul)) <
                    2) {
@@ -261,8 +257,8 @@ see_traffic(World *world, SimTime now, unsigned traffic)
     }
 }
 
-void
-world_bursts_observe(World *world, const Record *record)
+static void
+observe(World *world, const Record *record)
 {
     NodeId nodes = world->shared->scenario->node_count;
     unsigned traffic = 0;
@@ -331,10 +327,12 @@ world_bursts_begin(World *world)
         .has_answers = self->has_answers,
         .number_limit = plan->number_max + plan->aimed_max,
         .stream = streams_make(world->shared->own_seed, "fault.bursts", 0, 0)};
-    world->watches_clients = self->on || world->shares;
+    world_set_part(world, &world_bursts_part, self->on || world->shares);
     self->repeats = stream_below(&self->stream, 2) == 0;
     self->due = draw_delay(self);
     if (self->on && world->shared->scenario->expect.back_within > 0) {
         choose_aim(self, world->shared->scenario);
     }
 }
+
+const WorldPart world_bursts_part = {.rank = 80, .observe = observe};

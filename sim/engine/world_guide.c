@@ -72,8 +72,8 @@ static void aim(World *world, Tactic tactic, const FaultRate *entry, NodeId id,
 static char *late_words(const Scenario *scenario, SimTime most);
 static unsigned stacked(const Plan *plan, FaultKind kind, SimTime now);
 
-void
-world_guide_observe(World *world, const Record *record)
+static void
+observe(World *world, const Record *record)
 {
     const Scenario *scenario = world->shared->scenario;
     WorldGuide *guide = world->guide;
@@ -343,3 +343,5 @@ world_guide_new(const Scenario *scenario, const Plan *plan, uint64_t seed,
     }
     return guide;
 }
+
+const WorldPart world_guide_part = {.rank = 90, .observe = observe};

@@ -4,9 +4,8 @@
 
 #include "sim/engine/world_private.h"
 
-/* @place.at is still a time of the run. */
-static void
-add(World *world, WorldPlace place, const char *point)
+void
+world_places_add(World *world, WorldPlace place, const char *point)
 {
     if (place.at <= world->origin || place.at == SIM_NEVER) {
         return;
@@ -26,30 +25,8 @@ void
 world_places_note(World *world, SimTime at, NodeId host, const char *point)
 {
     if (world->places == NULL || world->places->len < WORLD_PLACES_MAX) {
-        add(world, (WorldPlace){at, host, .before = true}, point);
-        add(world, (WorldPlace){at, host, .before = false}, point);
-    }
-}
-
-static void
-add_request(World *world, const Exchange *exchange)
-{
-    g_autofree char *point = g_strdup_printf(
-        "request %s %s",
-        exchange_log_host(world->shared->scenario, exchange->service),
-        exchange->name);
-    WorldPlace place = {
-        exchange->began, exchange->caller, exchange->service, true,
-        .variant = (uint8_t)(exchange->idle + 2 * (exchange->write != NULL))};
-
-    if (exchange->end != EXCHANGE_REFUSED && exchange->end != EXCHANGE_PUSHED) {
-        add(world, place, point);
-    }
-    if (exchange->end == EXCHANGE_ANSWERED ||
-        exchange->end == EXCHANGE_PUSHED) {
-        place.at = exchange->ended;
-        place.before = false;
-        add(world, place, point);
+        world_places_add(world, (WorldPlace){at, host, .before = true}, point);
+        world_places_add(world, (WorldPlace){at, host, .before = false}, point);
     }
 }
 
@@ -84,8 +61,6 @@ by_time(gconstpointer one, gconstpointer other)
 void
 world_places_take(World *world, WorldPlaces *places)
 {
-    const GPtrArray *requests;
-
     places->count = places->strike_count = 0;
     for (unsigned i = 0; i < world->plan->count; i++) {
         const Active *active = &world->actives[i];
@@ -99,9 +74,8 @@ world_places_take(World *world, WorldPlaces *places)
     if (world->points == NULL) {
         return;
     }
-    requests = world_requests_all(world);
-    for (unsigned i = 0; i < MIN(requests->len, WORLD_PLACES_MAX / 2); i++) {
-        add_request(world, requests->pdata[i]);
+    if (world->exchanges != NULL) {
+        world_plugin.list_places(world);
     }
     if (world->places != NULL) {
         g_array_sort(world->places, by_time); /* stable */

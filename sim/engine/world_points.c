@@ -79,7 +79,7 @@ world_points_watch(World *world, Active *active)
         return false;
     }
     active->watched = g_steal_pointer(&watched);
-    world->has_points = true;
+    world_set_part(world, &world_points_part, true);
     tell_kernels(world);
     return true;
 }
@@ -175,15 +175,11 @@ list_point(World *world, const Record *record, const char *action, Slice text)
     g_free(name);
 }
 
-void
-world_points_observe(World *world, const Record *record)
+static void
+observe(World *world, const Record *record)
 {
     const size_t after = strlen("after ");
 
-    if (world->exchanges != NULL) {
-        world->read_at = event_at(record->event);
-        exchange_log_observe(world->exchanges, record);
-    }
     if (record->fx == NULL ||
         scenario_command_of(world->shared->scenario,
                             event_cell(record->event)) == NULL) {
@@ -217,7 +213,7 @@ void
 world_points_list(World *world)
 {
     world->points = g_tree_new_full(by_name, NULL, g_free, g_free);
-    world->has_points = true;
+    world_set_part(world, &world_points_part, true);
 }
 
 void
@@ -284,3 +280,5 @@ world_line_reached(const World *world, unsigned index, bool *reached)
                                                : active->reached_by != 0;
     return active->fault;
 }
+
+const WorldPart world_points_part = {.rank = 30, .observe = observe};

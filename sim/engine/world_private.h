@@ -6,11 +6,9 @@
 #ifndef SEEDBED_WORLD_PRIVATE_H
 #define SEEDBED_WORLD_PRIVATE_H
 
-#include "sim/engine/exchange_log.h"
 #include "sim/engine/statements.h"
 #include "sim/engine/waits.h"
 #include "sim/engine/world.h"
-#include "sim/engine/world_volumes.h"
 
 /* A line of the plan, from its beginning to its end. */
 typedef struct Active {
@@ -36,8 +34,8 @@ typedef struct Active {
     uint8_t *watched;     /* the hosts at which it waits for a point, or NULL */
     NodeId reached_by;    /* the first host at its point, or 0 */
     SimTime reached_at;
-    const Exchange *exchange; /* the request at its point, or NULL */
-    const char *hit;          /* the function of a stall, interned; or NULL */
+    const struct Exchange *exchange; /* the request at its point, or NULL */
+    const char *hit; /* the function of a stall, interned; or NULL */
     NodeId replaces; /* the node for which an upgrade of images waits, or 0 */
     bool started;    /* the node `replaces` has started again */
     uint8_t *queued; /* the nodes whose images are replaced later, or NULL */
@@ -86,26 +84,69 @@ typedef struct WorldService {
     bool back;     /* the node has been seen to work after the faults */
 } WorldService;
 
+/* A part of the world that reads records. Only `observe` is required. */
+typedef struct WorldPart {
+    unsigned rank; /* parts with lower ranks get a record first */
+    void (*observe)(World *world, const Record *record);
+    bool sees_skipped; /* it also gets the records of world_skip() */
+    /* Returns true if the plan must not begin yet. */
+    bool (*holds)(const World *world);
+    /* Returns true if the run must not end at @now. */
+    bool (*lingers)(World *world, SimTime now);
+    void (*free)(World *world);
+} WorldPart;
+
+#define WORLD_PARTS_MAX 15u
+
+/* The functions of a fault kind; see world_kinds.def. Each may be NULL. */
+typedef struct WorldKind {
+    void (*hit)(World *world, Active *active, Cell *cell);
+    void (*begin)(World *world, Active *active);
+    void (*end)(World *world, Active *active, Cell *cell);
+    /* Only a plugin has these. The line has begun to wait for its point: */
+    void (*waits)(World *world, Active *active);
+    /* The time of world_continue_line() has come: */
+    void (*goes_on)(World *world, Active *active);
+} WorldKind;
+
+/* What the world does only for Linux programs. */
+typedef struct WorldPlugin {
+    /* Adds the parts that the scenario needs. */
+    void (*make)(World *world);
+    void (*read_requests)(World *world);
+    /* Calls world_places_add() for the requests so far. */
+    void (*list_places)(World *world);
+    /* Begins to replace the images of Active.queued, one by one. */
+    bool (*replace_images)(World *world, Active *active);
+    /* Gives @cell a new container, in place of that of the image @old. */
+    void (*leave_image)(World *world, Cell *cell, const char *old);
+    /* Each function is called before that of world_kinds.def. */
+    WorldKind kinds[FAULT_KIND_COUNT];
+} WorldPlugin;
+
+/* A plugin fills it in before main(). Without one, it is all zeros. */
+extern WorldPlugin world_plugin;
+
 struct World {
     CellWorld *shared;
+    const WorldPart *parts[WORLD_PARTS_MAX + 1]; /* by rank; then NULL */
     const Plan *given;
     Plan *plan; /* @given without its orders, then those of world_add_line() */
     unsigned order_count;  /* faults that programs have ordered */
     uint64_t obeyed_count; /* events of the kind EVENT_OBEYED */
     SimTime order_at;      /* when the last order takes effect */
     SimTime point_at;      /* when the fault of the last point begins, or 0 */
-    bool has_points;       /* a line has waited for one, or they are listed */
     GTree *points;         /* name -> WorldPoint; NULL unless they are listed */
     GArray *places;        /* of WorldPlace; NULL before the first */
     WorldJudge judge;      /* may be NULL */
     void *judge_user;
-    char *error;           /* see world_error() */
-    WorldVolumes *volumes; /* NULL: no volume is shared */
-    WorldGuide *guide;     /* NULL: no faults are aimed */
-    Waits *waits;          /* NULL: nothing waits any more */
-    bool *waiting;         /* by index in Scenario.hosts */
-    WorldSetup *setup;     /* NULL without the interface of Antithesis */
-    GArray *quiets;        /* of WorldQuiet, in order; NULL before the first */
+    char *error;                  /* see world_error() */
+    struct WorldVolumes *volumes; /* NULL: no volume is shared */
+    WorldGuide *guide;            /* NULL: no faults are aimed */
+    Waits *waits;                 /* NULL: nothing waits any more */
+    bool *waiting;                /* by index in Scenario.hosts */
+    WorldSetup *setup;            /* NULL without the interface of Antithesis */
+    GArray *quiets; /* of WorldQuiet, in order; NULL before the first */
     /* NULL without `setup`. */
     struct TemplateRounds *rounds;
     bool all_ready;
@@ -113,9 +154,8 @@ struct World {
     NodeId spared;      /* see world_visit_hold_all_but() */
     SimTime origin;     /* see world_origin() */
     WorldBursts bursts;
-    bool watches_clients; /* for `bursts` or `shares` */
-    bool shares;          /* a shared start waits for the clients */
-    bool stirred;         /* see shared_start_awaits_clients() */
+    bool shares;     /* a shared start waits for the clients */
+    bool stirred;    /* see shared_start_awaits_clients() */
     bool drew_early; /* the last step of that start has used the own seed */
     unsigned held_traffic;  /* of the record that ends this shared start */
     SimTime held_at;        /* the time of `held_traffic` */
@@ -128,10 +168,9 @@ struct World {
     SimTime outage_end;     /* the planned end of the latest outage */
     SimTime hosts_at;       /* when the latest EVENT_HOST happens */
     uint64_t hosts_count;   /* orders the events of the kind EVENT_HOST */
-    bool has_hosts;         /* world_hosts_observe() has work to do */
-    ExchangeLog *exchanges; /* NULL: requests are not read */
-    SimTime read_at;        /* the time of their latest record */
-    SimTime tests_ended_at; /* 0 until then, and without `exchanges` */
+    struct ExchangeLog *exchanges; /* NULL: requests are not read */
+    SimTime read_at;               /* the time of their latest record */
+    SimTime tests_ended_at;        /* 0 until then, and without `exchanges` */
     Queue *queue;
     Statements *statements;
     uint64_t next_seq;
@@ -154,6 +193,11 @@ struct World {
     GPtrArray *texts;
     WorldCount counts[FAULT_KIND_COUNT];
 };
+
+/* Adds or removes @part. The parts must not change while they observe. */
+void world_set_part(World *world, const WorldPart *part, bool wanted);
+/* Returns true if a part holds the plan back. */
+bool world_is_held(const World *world);
 
 /* Queues an event for the time at which the partition changes by itself. */
 void world_queue_step(World *world);
@@ -206,53 +250,29 @@ bool world_points_watch(World *world, Active *active);
 /* Ends the wait of @active. Returns false if it has not waited, or if its point
  * came after faults.stop. */
 bool world_points_unwatch(World *world, Active *active);
-void world_points_observe(World *world, const Record *record);
+extern const WorldPart world_points_part;
 /* Tells the kernel that the fault of a call begins, or that it ends. */
 void world_points_tell_call(World *world, Active *active, bool begins);
-
-/* Begins the waiting @line at once, if it delays the stream of a replica. */
-void world_requests_hold_stream(World *world, unsigned line);
-/* In world_requests.c. Carries out a fault with FAULT_REQUEST. */
-void world_requests_apply(World *world, Active *active);
-/* Makes the next call of world_sender_twin() for @active. */
-void world_requests_twin(World *world, Active *active);
-/* Returns true if the run must go on after its tests, for a fault at a
- * request. */
-bool world_requests_linger(World *world, SimTime now);
 
 /* Returns how long after @at a container may still be stopping. */
 SimTime world_orders_grace(const World *world, SimTime at);
 
-/* world_setup.c. The caller frees the result, which may be NULL. */
-WorldSetup *world_setup_new(const Scenario *scenario);
-void world_setup_observe(World *world, const Record *record);
-/* Returns true if the plan waits for setup_complete or for first commands. */
-bool world_setup_holds(const World *world);
-
 /* world_bursts.c. Call the first function whenever World.given changes. */
 void world_bursts_begin(World *world);
-void world_bursts_aim(World *world, const Exchange *answered);
-void world_bursts_observe(World *world, const Record *record);
+/* Host @id has answered a request. If the request has failed, @id is 0. */
+void world_bursts_aim(World *world, NodeId id, bool commits, bool of_tests);
+extern const WorldPart world_bursts_part;
 
 /* world_recovery.c */
 void world_recovery_on_fault(World *world, const Fault *fault);
-void world_recovery_observe(World *world, const Record *record);
+extern const WorldPart world_recovery_part;
 /* At @at, ends the faults that have an end, and drops the rest of the plan.
  * Returns for how long there have been long outages. */
 SimTime world_recovery_calm(World *world, SimTime at);
 
-/* world_hosts.c */
-void world_hosts_begin(World *world);
-void world_hosts_observe(World *world, const Record *record);
-/* Gives @cell another address at its next start, if it can have one. */
-void world_hosts_move(const World *world, Cell *cell);
-/* Replaces the image of the next node in Active.queued. Returns false if none
- * is left. */
-bool world_hosts_replace_next(World *world, Active *active);
-
 /* world_waits.c */
 void world_waits_begin(World *world);
-void world_waits_observe(World *world, const Record *record);
+extern const WorldPart world_waits_part;
 /* Starts whatever need not wait any more after @record. */
 void world_waits_update(World *world, const Record *record);
 /* Returns the time of @fault in the run, or SIM_NEVER if it is not known yet.
@@ -264,8 +284,8 @@ SimTime world_line_at(const World *world, const Fault *fault);
  * seen, which may be NULL. */
 WorldGuide *world_guide_new(const Scenario *scenario, const Plan *plan,
                             uint64_t seed, const WorldGuide *earlier);
-/* May add a fault that begins soon after @record. */
-void world_guide_observe(World *world, const Record *record);
+/* May add a fault that begins soon after a record. */
+extern const WorldPart world_guide_part;
 
 /* In world_apply.c: a line takes effect. */
 void world_apply_begin(World *world, Active *active);

@@ -86,8 +86,7 @@ bool
 world_recovery_is_owed(const World *world)
 {
     return world->services != NULL && !is_excused(world) &&
-           !plan_point_has_requests(world->plan) &&
-           world_requests_all(world)->len < EXCHANGE_LOG_MAX / 2;
+           !plan_point_has_requests(world->plan);
 }
 
 static bool
@@ -132,8 +131,10 @@ begin(World *world, SimTime at)
 bool
 world_recovery_awaits(World *world, SimTime now)
 {
-    if (world->exchanges != NULL && world_requests_linger(world, now)) {
-        return true;
+    for (const WorldPart **at = world->parts; *at != NULL; at++) {
+        if ((*at)->lingers != NULL && (*at)->lingers(world, now)) {
+            return true;
+        }
     }
     if (world->services == NULL || !any_away(world)) {
         return false;
@@ -171,8 +172,8 @@ world_recovery_missed(const World *world, NodeId id)
            !lacks_dependency(world, id);
 }
 
-void
-world_recovery_observe(World *world, const Record *record)
+static void
+observe(World *world, const Record *record)
 {
     WorldService *service = &world->services[event_cell(record->event)];
     SimTime now = event_at(record->event);
@@ -226,3 +227,5 @@ world_recovery_skips(World *world, const Event *event)
     fault = &world->plan->faults[world_line_of(world, event)];
     return fault->ordered == NULL && !fault_kind_is(fault->kind, FAULT_STEERS);
 }
+
+const WorldPart world_recovery_part = {.rank = 60, .observe = observe};

@@ -81,6 +81,7 @@ world_replace_plan(World *world, const Plan *plan)
     world->given = plan;
     world->guide = world_guide_new(world->shared->scenario, plan,
                                    world->shared->own_seed, earlier);
+    world_set_part(world, &world_guide_part, world->guide != NULL);
     world_bursts_begin(world);
     world_count_configured(world);
 }

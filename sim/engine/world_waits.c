@@ -2,7 +2,6 @@
 /* Starts the groups that wait for others, and the plan that waits for all
  * nodes. As with orders, the cause is a record and the effect comes one window
  * later. So the times do not depend on the workers. */
-#include "sim/engine/template_rounds.h"
 #include "sim/engine/world_private.h"
 
 #include "sim/linux/mailbox.h"
@@ -53,10 +52,10 @@ start_time(World *world, const NodeGroup *group, SimTime at)
                : at;
 }
 
-void
-world_waits_observe(World *world, const Record *record)
+static void
+observe(World *world, const Record *record)
 {
-    if (waits_observe(world->waits, record)) {
+    if (world->waits != NULL && waits_observe(world->waits, record)) {
         world_waits_update(world, record);
     }
 }
@@ -70,7 +69,7 @@ world_waits_update(World *world, const Record *record)
     ScenarioWait wait;
 
     if (!world->all_ready && waits_blocker(world->waits, NULL, &wait) == 0 &&
-        !world_setup_holds(world)) {
+        !world_is_held(world)) {
         world->all_ready = true;
         if (scenario->faults_wait) {
             world->origin = at - at % SIM_MS + SIM_MS;
@@ -104,8 +103,9 @@ world_waits_begin(World *world)
     ScenarioWait wait;
 
     world->waits = waits_new(scenario);
-    world->setup = world_setup_new(scenario);
-    world->rounds = world->setup != NULL ? template_rounds_new() : NULL;
+    if (world->waits != NULL) {
+        world_set_part(world, &world_waits_part, true);
+    }
     world->waiting = g_new0(bool, scenario->host_group_count);
     world->origin = scenario->faults_wait ? SIM_NEVER : 0;
     for (unsigned i = 0; i < scenario->host_group_count; i++) {
@@ -144,3 +144,5 @@ world_all_ready(const World *world)
 {
     return world->all_ready;
 }
+
+const WorldPart world_waits_part = {.rank = 40, .observe = observe};

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Ties as a file of a run folder, and in words. */
-#include "sim/engine/exchange_log.h"
+#include "sim/containers/exchange_log.h"
 #include "sim/nights/ties.h"
 #include "sim/util/json_read.h"
 #include "sim/util/json_text.h"

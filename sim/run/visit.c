@@ -9,7 +9,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "sim/engine/world_visit.h"
+#include "sim/containers/world_visit.h"
 #include "sim/linux/mailbox.h"
 #include "sim/protocols/commands/commands_companion.h"
 #include "sim/run/run.h"

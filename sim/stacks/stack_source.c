@@ -6,8 +6,8 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "sim/engine/exchange_log.h"
-#include "sim/engine/world_visit.h"
+#include "sim/containers/exchange_log.h"
+#include "sim/containers/world_visit.h"
 #include "sim/run/visit.h"
 #include "sim/util/command_words.h"
 #include "sim/util/git_ignore.h"

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "nodes/hash.h"
-#include "sim/engine/world_visit.h"
+#include "sim/containers/world_visit.h"
 #include "sim/linux/stack_wire.h"
 #include "sim/stacks/stack_go.h"
 #include "sim/stacks/stack_jvm.h"

@@ -3,7 +3,7 @@
 #ifndef SEEDBED_STACKS_H
 #define SEEDBED_STACKS_H
 
-#include "sim/engine/exchange_log.h"
+#include "sim/containers/exchange_log.h"
 #include "sim/engine/world.h"
 
 /* Plain data, because each stage has a run and a process of its own. */

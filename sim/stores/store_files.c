@@ -3,7 +3,7 @@
 #include "sim/stores/store_files.h"
 
 #include "nodes/ports.h"
-#include "sim/engine/exchange_log.h"
+#include "sim/containers/exchange_log.h"
 #include "sim/scenario/scenario_mounts.h"
 #include "sim/util/command_words.h"
 

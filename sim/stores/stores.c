@@ -2,8 +2,8 @@
 /* The rows of a service count only if all of its visits succeed. */
 #include "sim/stores/stores.h"
 
-#include "sim/engine/exchange_log.h"
-#include "sim/engine/world_visit.h"
+#include "sim/containers/exchange_log.h"
+#include "sim/containers/world_visit.h"
 #include "sim/run/run.h"
 #include "sim/run/visit.h"
 #include "sim/scenario/scenario_command.h"

@@ -3,7 +3,8 @@
  *
  * Each kernel keeps a replica of the shared volumes that it mounts
  * (sim/linux/files/replica.h). For each volume, the world keeps the log of all
- * changes, and lets one kernel write at a time (sim/engine/world_volumes.h). */
+ * changes, and lets one kernel write at a time
+ * (sim/containers/world_volumes.c). */
 #ifndef SEEDBED_MOUNT_WIRE_H
 #define SEEDBED_MOUNT_WIRE_H
 

@@ -9,7 +9,7 @@
 #include <sys/wait.h>
 
 #include "sim/checks/failure_text.h"
-#include "sim/engine/exchange_log.h"
+#include "sim/containers/exchange_log.h"
 #include "sim/protocols/commands/commands_companion.h"
 #include "sim/protocols/commands/test_report.h"
 #include "sim/protocols/commands/test_wording.h"

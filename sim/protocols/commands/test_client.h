@@ -3,7 +3,7 @@
 #ifndef SEEDBED_TEST_CLIENT_H
 #define SEEDBED_TEST_CLIENT_H
 
-#include "sim/engine/exchange_log.h"
+#include "sim/containers/exchange_log.h"
 #include "sim/protocols/commands/test_output.h"
 
 typedef struct TestClient {

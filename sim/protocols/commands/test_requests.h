@@ -3,7 +3,7 @@
 #ifndef SEEDBED_TEST_REQUESTS_H
 #define SEEDBED_TEST_REQUESTS_H
 
-#include "sim/engine/exchange_log.h"
+#include "sim/containers/exchange_log.h"
 
 /* Returns exchange_log_all(), with the last members of Exchange filled in. An
  * answer that admits trouble near one of the @faults gets READER_UNAVAILABLE.

@@ -7,7 +7,7 @@
 
 #include "nodes/ports.h"
 #include "sim/engine/tcp.h"
-#include "sim/engine/world_visit.h"
+#include "sim/containers/world_visit.h"
 #include "sim/protocols/commands/commands_companion.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/trace/first_words.h"

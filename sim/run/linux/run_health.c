@@ -4,8 +4,8 @@
 
 #include <string.h>
 
-#include "sim/engine/exchange_log.h"
-#include "sim/engine/world_visit.h"
+#include "sim/containers/exchange_log.h"
+#include "sim/containers/world_visit.h"
 #include "sim/protocols/commands/command_checks.h"
 #include "sim/run/visit.h"
 #include "sim/scenario/scenario_command.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The observers and the judges of a run with Linux programs. */
 #include "sim/carriers/cluster_linux.h"
+#include "sim/containers/exchange_log.h"
 #include "sim/engine/world_recovery.h"
 #include "sim/protocols/commands/command_carrier.h"
 #include "sim/protocols/commands/command_checks.h"
@@ -92,7 +93,9 @@ judge(RunObserver *observer, RunResult *result)
         !observer->options->keeps_in &&
         checks_violations(observer->checks)->len == 0 &&
         command_checks_tests(observer->checks) != NULL &&
-        world_recovery_is_owed(engine_world(observer->engine))) {
+        world_recovery_is_owed(engine_world(observer->engine)) &&
+        world_requests_all(engine_world(observer->engine))->len <
+            EXCHANGE_LOG_MAX / 2) {
         run_recovery_check(observer);
         result->went_on = observer->went_on;
     }

@@ -11,10 +11,10 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "sim/engine/exchange_log.h"
-#include "sim/engine/world_sender.h"
-#include "sim/engine/world_visit.h"
-#include "sim/engine/world_work.h"
+#include "sim/containers/exchange_log.h"
+#include "sim/containers/world_sender.h"
+#include "sim/containers/world_visit.h"
+#include "sim/containers/world_work.h"
 #include "sim/linux/mailbox.h"
 #include "sim/protocols/commands/command_checks.h"
 #include "sim/protocols/commands/command_settings.h"

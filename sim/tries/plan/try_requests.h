@@ -3,7 +3,7 @@
 #ifndef SEEDBED_TRY_REQUESTS_H
 #define SEEDBED_TRY_REQUESTS_H
 
-#include "sim/engine/exchange_log.h"
+#include "sim/containers/exchange_log.h"
 #include "sim/engine/world.h"
 #include "sim/protocols/commands/command_outcome.h"
 

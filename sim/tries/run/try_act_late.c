@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The actions of `late`, during and after its hold. */
-#include "sim/engine/world_visit.h"
+#include "sim/containers/world_visit.h"
 #include "sim/requests/conversation.h"
 #include "sim/tries/run/try_act.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The actions after a restart, and during a repeated fault. */
-#include "sim/engine/world_visit.h"
+#include "sim/containers/world_visit.h"
 #include "sim/tries/run/try_act.h"
 
 #define HOURS_MAX 12u

@@ -4,8 +4,8 @@
  * frozen for the rest. Only the long wait takes the risk. */
 #include "sim/tries/run/try_hold.h"
 
-#include "sim/engine/world_sender.h"
-#include "sim/engine/world_visit.h"
+#include "sim/containers/world_sender.h"
+#include "sim/containers/world_visit.h"
 #include "sim/tries/run/try_tables.h"
 
 #define FIRST_MOMENT (500 * SIM_MS)

@@ -2,7 +2,7 @@
 /* Carries out a script. Its actions record, and judge nothing. */
 #include "sim/tries/run/try_look.h"
 
-#include "sim/engine/world_visit.h"
+#include "sim/containers/world_visit.h"
 #include "sim/tries/run/try_act.h"
 #include "sim/tries/judge/try_state.h"
 

@@ -3,8 +3,8 @@
  * is blocked. A longer hold would be a fault, and run into time-outs. */
 #include "sim/tries/run/try_overlap.h"
 
-#include "sim/engine/world_sender.h"
-#include "sim/engine/world_visit.h"
+#include "sim/containers/world_sender.h"
+#include "sim/containers/world_visit.h"
 #include "sim/tries/run/try_hold.h"
 
 /* For a twin that lags. Many leases and time-outs are 5 s. */

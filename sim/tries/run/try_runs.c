@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 #include "nodes/hash.h"
-#include "sim/engine/world_visit.h"
+#include "sim/containers/world_visit.h"
 #include "sim/hooks/hook_names.h"
 #include "sim/run/run_observer.h"
 #include "sim/run/run_snapshots.h"

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "nodes/hash.h"
-#include "sim/engine/exchange_log.h"
+#include "sim/containers/exchange_log.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/stores/store_rows.h"
 #include "sim/stores/stores.h"

@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "sim/engine/world_visit.h"
+#include "sim/containers/world_visit.h"
 #include "sim/protocols/commands/commands_companion.h"
 #include "sim/protocols/commands/crash_report.h"
 #include "sim/protocols/commands/test_wording.h"

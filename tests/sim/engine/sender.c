@@ -9,8 +9,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "sim/engine/world_sender.h"
-#include "sim/engine/world_visit.h"
+#include "sim/containers/world_sender.h"
+#include "sim/containers/world_visit.h"
 #include "sim/run/run.h"
 
 static int output;

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "sim/engine/world_visit.h"
+#include "sim/containers/world_visit.h"
 #include "sim/run/run.h"
 #include "sim/stores/stores.h"
 #include "sim/util/json_read.h"

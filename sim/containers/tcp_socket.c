@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The LOCAL effects and inputs by which a Linux kernel and the engine tell each
  * other about sockets. nodes/ports.h has their rules. */
-#include "sim/engine/tcp_flow.h"
+#include "sim/containers/tcp_flow.h"
 
 /* Sends ICMP's "port unreachable". */
 static void

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Sends chunks within the windows, and acknowledges those that arrive. */
-#include "sim/engine/tcp_flow.h"
+#include "sim/containers/tcp_flow.h"
 
 #include "sim/engine/cell_private.h"
 #include "sim/scenario/scenario_command.h"

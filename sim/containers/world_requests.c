@@ -4,10 +4,11 @@
  * fault comes before the message arrives, and no node has to stop. */
 #include <string.h>
 
-#include "sim/engine/tcp.h"
-#include "sim/engine/world_private.h"
+#include "sim/containers/tcp_flow.h"
+#include "sim/containers/containers.h"
+#include "sim/engine/world_places.h"
 #include "sim/requests/conversation.h"
-#include "sim/engine/world_sender.h"
+#include "sim/containers/world_sender.h"
 #include "sim/scenario/plan_point.h"
 #include "sim/util/suite_progress.h"
 
@@ -77,13 +78,11 @@ strike(World *world, unsigned line, Exchange *exchange, SimTime at)
 }
 
 void
-world_requests_hold_stream(World *world, unsigned line)
+world_requests_hold_stream(World *world, Active *active)
 {
-    const Active *active = &world->actives[line];
+    unsigned line = (unsigned)(active - world->actives);
     const GPtrArray *all =
-        active->fault->kind == FAULT_REQUEST_DELAY && world->exchanges != NULL
-            ? world_requests_all(world)
-            : NULL;
+        world->exchanges != NULL ? world_requests_all(world) : NULL;
 
     for (unsigned i = all != NULL ? all->len : 0; i-- > 0;) {
         Exchange *one = all->pdata[i];
@@ -156,18 +155,12 @@ on_news(void *data, ExchangeNews news, Exchange *exchange)
         }
     }
     if (news == EXCHANGE_ANSWERS) {
-        world_bursts_aim(world, exchange);
+        world_bursts_aim(world,
+                         exchange_log_failed(exchange) ? 0 : exchange->service,
+                         exchange->role == READER_COMMITS &&
+                             !(exchange->write ?: exchange)->idle,
+                         exchange->of_tests);
     }
-}
-
-void
-world_requests_read(World *world)
-{
-    world->has_points = true;
-    world->exchanges =
-        world->exchanges
-            ?: exchange_log_new(world->shared->scenario->node_count,
-                                world->shared->host_count, on_news, world);
 }
 
 const GPtrArray *
@@ -240,8 +233,9 @@ world_requests_apply(World *world, Active *active)
     }
 }
 
-bool
-world_requests_linger(World *world, SimTime now)
+/* A run goes on after its tests for a fault at a request. */
+static bool
+lingers(World *world, SimTime now)
 {
     world->tests_ended_at = world->tests_ended_at ?: now;
     for (unsigned i = 0; world->origin <= now && i < world->plan->count; i++) {
@@ -258,4 +252,63 @@ world_requests_linger(World *world, SimTime now)
         }
     }
     return false;
+}
+
+static void
+add_request(World *world, const Exchange *exchange)
+{
+    g_autofree char *point = g_strdup_printf(
+        "request %s %s",
+        exchange_log_host(world->shared->scenario, exchange->service),
+        exchange->name);
+    WorldPlace place = {
+        exchange->began, exchange->caller, exchange->service, true,
+        .variant = (uint8_t)(exchange->idle + 2 * (exchange->write != NULL))};
+
+    if (exchange->end != EXCHANGE_REFUSED && exchange->end != EXCHANGE_PUSHED) {
+        world_places_add(world, place, point);
+    }
+    if (exchange->end == EXCHANGE_ANSWERED ||
+        exchange->end == EXCHANGE_PUSHED) {
+        place.at = exchange->ended;
+        place.before = false;
+        world_places_add(world, place, point);
+    }
+}
+
+void
+world_requests_list_places(World *world)
+{
+    const GPtrArray *requests = world_requests_all(world);
+
+    for (unsigned i = 0; i < MIN(requests->len, WORLD_PLACES_MAX / 2); i++) {
+        add_request(world, requests->pdata[i]);
+    }
+}
+
+static void
+observe(World *world, const Record *record)
+{
+    world->read_at = event_at(record->event);
+    exchange_log_observe(world->exchanges, record);
+}
+
+static void
+free_log(World *world)
+{
+    exchange_log_free(world->exchanges);
+}
+
+void
+world_requests_begin(World *world)
+{
+    static const WorldPart part = {
+        .rank = 20, .observe = observe, .lingers = lingers, .free = free_log};
+
+    world_set_part(world, &part, true);
+    world_set_part(world, &world_points_part, true);
+    world->exchanges =
+        world->exchanges
+            ?: exchange_log_new(world->shared->scenario->node_count,
+                                world->shared->host_count, on_news, world);
 }

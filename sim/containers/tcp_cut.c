@@ -2,7 +2,7 @@
 /* Cuts or delays one connection, as a proxy between its ends could. */
 #include <string.h>
 
-#include "sim/engine/tcp_flow.h"
+#include "sim/containers/tcp_flow.h"
 
 /* Gives the program of @end @text, or the end of the stream if that is NULL. */
 static void

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The packets are read from records, so their order does not depend on the
+/* The world's part in shared volumes (sim/util/mount_wire.h). It passes each
+ * change on after network.floor, before any packet of the same step arrives.
+ * The packets are read from records, so their order does not depend on the
  * workers. */
-#include "sim/engine/world_volumes.h"
+#include "sim/containers/containers.h"
 
 #include <string.h>
 
@@ -18,7 +20,7 @@ typedef struct SharedVolume {
     bool granted, recalled; /* the first writer has got these packets */
 } SharedVolume;
 
-struct WorldVolumes {
+typedef struct WorldVolumes {
     const CellWorld *shared;
     Queue *queue;
     SharedVolume *all;
@@ -27,7 +29,7 @@ struct WorldVolumes {
     SimTime at;                      /* when the unsent packets arrive */
     uint64_t boots[NODE_ID_MAX + 1]; /* Cell.boot, as of the latest record */
     uint64_t seq;
-};
+} WorldVolumes;
 
 static void
 flush(WorldVolumes *volumes, NodeId host)
@@ -145,9 +147,10 @@ receive(WorldVolumes *volumes, NodeId host, Slice bytes)
     }
 }
 
-void
-world_volumes_observe(WorldVolumes *volumes, const Record *record)
+static void
+observe(World *world, const Record *record)
 {
+    WorldVolumes *volumes = world->volumes;
     const CellWorld *shared = volumes->shared;
     NodeId id = event_cell(record->event);
 
@@ -182,32 +185,11 @@ world_volumes_observe(WorldVolumes *volumes, const Record *record)
     }
 }
 
-WorldVolumes *
-world_volumes_new(const CellWorld *shared, Queue *queue)
+static void
+free_volumes(World *world)
 {
-    g_autoptr(GPtrArray) names = scenario_mounts_volumes(shared->scenario);
-    WorldVolumes *volumes;
+    WorldVolumes *volumes = world->volumes;
 
-    if (names->len == 0) {
-        return NULL;
-    }
-    volumes = g_new(WorldVolumes, 1);
-    *volumes = (WorldVolumes){
-        shared, queue, g_new0(SharedVolume, names->len), names->len,
-        .unsent = g_new0(GByteArray *, shared->host_count + 1)};
-    for (unsigned i = 0; i < volumes->count; i++) {
-        volumes->all[i].log = g_byte_array_new();
-        volumes->all[i].joined = g_new0(bool, shared->host_count + 1);
-    }
-    for (NodeId host = 1; host <= shared->host_count; host++) {
-        volumes->unsent[host] = g_byte_array_new();
-    }
-    return volumes;
-}
-
-void
-world_volumes_free(WorldVolumes *volumes)
-{
     for (unsigned i = 0; i < volumes->count; i++) {
         g_byte_array_unref(volumes->all[i].log);
         g_queue_clear(&volumes->all[i].writers);
@@ -219,4 +201,33 @@ world_volumes_free(WorldVolumes *volumes)
     g_free(volumes->all);
     g_free(volumes->unsent);
     g_free(volumes);
+}
+
+void
+world_volumes_begin(World *world)
+{
+    static const WorldPart part = {.rank = 10,
+                                   .observe = observe,
+                                   .sees_skipped = true,
+                                   .free = free_volumes};
+    const CellWorld *shared = world->shared;
+    g_autoptr(GPtrArray) names = scenario_mounts_volumes(shared->scenario);
+    WorldVolumes *volumes;
+
+    if (names->len == 0) {
+        return;
+    }
+    volumes = g_new(WorldVolumes, 1);
+    *volumes = (WorldVolumes){
+        shared, world->queue, g_new0(SharedVolume, names->len), names->len,
+        .unsent = g_new0(GByteArray *, shared->host_count + 1)};
+    for (unsigned i = 0; i < volumes->count; i++) {
+        volumes->all[i].log = g_byte_array_new();
+        volumes->all[i].joined = g_new0(bool, shared->host_count + 1);
+    }
+    for (NodeId host = 1; host <= shared->host_count; host++) {
+        volumes->unsent[host] = g_byte_array_new();
+    }
+    world->volumes = volumes;
+    world_set_part(world, &part, true);
 }

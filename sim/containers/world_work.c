@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Work is a statement of a node that has not failed, after its start-up. */
-#include "sim/engine/world_work.h"
+#include "sim/containers/world_work.h"
 
 #include <string.h>
 
-#include "sim/engine/world_private.h"
+#include "sim/containers/containers.h"
 
 /* Each statement of the background counts by itself. All statements that one
  * host sends to another for requests count as one. */

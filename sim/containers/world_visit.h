@@ -71,8 +71,4 @@ const Record *world_visit_ask(World *world, NodeId host, SimTime at);
  * owns the text. */
 char *world_visit_faults(const World *world);
 
-/* For a record after the end of the run, which no observer gets. The replicas
- * of shared volumes still need its changes. */
-void world_visit_skip(World *world, const Record *record);
-
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* While a process serves a request, all that it sends is the application's. So
  * only the outermost request is one of the tests. */
-#include "sim/engine/exchange_origin.h"
+#include "sim/containers/exchange_origin.h"
 
 #include <string.h>
 

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Follows the inputs and effects of each connection (nodes/ports.h). */
-#include "sim/engine/exchange_log.h"
+#include "sim/containers/exchange_log.h"
 
 #include <string.h>
 
 #include "nodes/hash.h"
-#include "sim/engine/exchange_origin.h"
+#include "sim/containers/exchange_origin.h"
 #include "sim/linux/mailbox.h"
 #include "sim/requests/conversation.h"
 

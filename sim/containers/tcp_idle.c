@@ -3,7 +3,7 @@
  *
  * A server may hold locks for a connection, and rarely probes it. So after the
  * fault, the accepting end learns of the loss when the opening end does. */
-#include "sim/engine/tcp_flow.h"
+#include "sim/containers/tcp_flow.h"
 
 static StreamEnd *
 far_end(const Cell *cell, const StreamEnd *end)

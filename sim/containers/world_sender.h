@@ -4,7 +4,7 @@
 #ifndef SEEDBED_WORLD_SENDER_H
 #define SEEDBED_WORLD_SENDER_H
 
-#include "sim/engine/exchange_log.h"
+#include "sim/containers/exchange_log.h"
 #include "sim/engine/world.h"
 
 /* Opens a new connection with the addresses and the port of @like, and sends a

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The loop of engine.c once more, without windows and observers. */
-#include "sim/engine/world_visit.h"
+#include "sim/containers/world_visit.h"
 
-#include "sim/engine/world_private.h"
+#include "sim/containers/containers.h"
 #include "sim/linux/mailbox.h"
 #include "sim/util/streams.h"
 
@@ -296,12 +296,4 @@ world_visit_ask(World *world, NodeId host, SimTime at)
     } while (record != NULL && record->event->kind != EVENT_VISIT);
     requeue(&visit);
     return record != NULL ? &visit.cell->out->record : NULL;
-}
-
-void
-world_visit_skip(World *world, const Record *record)
-{
-    if (world->volumes != NULL) {
-        world_volumes_observe(world->volumes, record);
-    }
 }

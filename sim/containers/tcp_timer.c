@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* When an end of a flow tries again, and when it gives up. The rules are those
  * of RFC 6298 and tcp(7), with the defaults of Linux. */
-#include "sim/engine/tcp_flow.h"
+#include "sim/containers/tcp_flow.h"
 
 #define ACK_WAIT        (925 * SIM_S) /* tcp_retries2 */
 #define ORPHAN_WAIT     (102 * SIM_S) /* tcp_orphan_retries */

@@ -3,7 +3,7 @@
 #ifndef SEEDBED_EXCHANGE_ORIGIN_H
 #define SEEDBED_EXCHANGE_ORIGIN_H
 
-#include "sim/engine/exchange_log.h"
+#include "sim/containers/exchange_log.h"
 
 typedef struct ExchangeWork {
     Exchange *request;    /* or NULL */

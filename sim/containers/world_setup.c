@@ -2,11 +2,11 @@
 /* Tells the clients with test templates when the setup is complete, and when
  * all of them have run their first commands. As in world_waits.c, the effect
  * comes one window after its cause. */
-#include "sim/engine/world_private.h"
+#include "sim/containers/containers.h"
 
 #include <string.h>
 
-#include "sim/engine/template_rounds.h"
+#include "sim/containers/template_rounds.h"
 #include "sim/linux/mailbox.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/util/streams.h"
@@ -33,8 +33,8 @@ answer(World *world, const Record *record, Stage from, Stage to, uint64_t order)
     }
 }
 
-void
-world_setup_observe(World *world, const Record *record)
+static void
+observe(World *world, const Record *record)
 {
     WorldSetup *setup = world->setup;
     uint8_t *stage = &setup->stages[event_cell(record->event)];
@@ -101,15 +101,12 @@ world_setup_observe(World *world, const Record *record)
 }
 
 /* A client that is about to start may still turn out to have templates. */
-bool
-world_setup_holds(const World *world)
+static bool
+holds(const World *world)
 {
     const Scenario *scenario = world->shared->scenario;
     const WorldSetup *setup = world->setup;
 
-    if (setup == NULL) {
-        return false;
-    }
     for (unsigned i = scenario->group_count; i < scenario->host_group_count;
          i++) {
         const NodeGroup *group = &scenario->hosts[i];
@@ -128,9 +125,22 @@ world_setup_holds(const World *world)
            (scenario->antithesis != NULL && !setup->complete);
 }
 
-WorldSetup *
-world_setup_new(const Scenario *scenario)
+static void
+free_setup(World *world)
 {
-    return scenario_command_has_antithesis(scenario) ? g_new0(WorldSetup, 1)
-                                                     : NULL;
+    g_free(world->setup);
+    g_free(world->rounds);
+}
+
+void
+world_setup_begin(World *world)
+{
+    static const WorldPart part = {
+        .rank = 50, .observe = observe, .holds = holds, .free = free_setup};
+
+    if (scenario_command_has_antithesis(world->shared->scenario)) {
+        world->setup = g_new0(WorldSetup, 1);
+        world->rounds = template_rounds_new();
+        world_set_part(world, &part, true);
+    }
 }

@@ -2,7 +2,7 @@
 /* What a platform of containers does: it tells each host which others run and
  * where, and it replaces images one by one. As with orders, the cause is a
  * record and the effect comes one window later. No packet is faster. */
-#include "sim/engine/world_private.h"
+#include "sim/containers/containers.h"
 
 #include "sim/linux/mailbox.h"
 #include "sim/scenario/scenario_command.h"
@@ -11,13 +11,18 @@
 /* The time for the start of a node that gives no sign of being back. */
 #define START_TIME (5 * SIM_S)
 
+static void observe(World *world, const Record *record);
+
+static const WorldPart part = {.rank = 70, .observe = observe};
+
 void
 world_hosts_begin(World *world)
 {
     const CellWorld *shared = world->shared;
 
-    world->has_hosts = shared->scenario->containers;
-    for (NodeId id = 1; world->has_hosts && id <= shared->host_count; id++) {
+    world_set_part(world, &part, shared->scenario->containers);
+    for (NodeId id = 1;
+         shared->scenario->containers && id <= shared->host_count; id++) {
         Cell *cell = shared->cells[id];
 
         cell->carrier->hosts = cell->hosts =
@@ -73,7 +78,7 @@ bool
 world_hosts_replace_next(World *world, Active *active)
 {
     g_assert(active->fault->kind == FAULT_UPGRADE && active->queued != NULL);
-    world->has_hosts = true;
+    world_set_part(world, &part, true);
     for (NodeId id = 1; active->replaces == 0 && world->now < world->calm_at &&
                         id <= world->shared->host_count;
          id++) {
@@ -148,8 +153,8 @@ on_probe(World *world, const Record *record, const Effect *probe)
     }
 }
 
-void
-world_hosts_observe(World *world, const Record *record)
+static void
+observe(World *world, const Record *record)
 {
     if (record->input != NULL && record->input->kind == INPUT_START) {
         advance_upgrades(world, record, false);

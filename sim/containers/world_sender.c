@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Each request has a cell of its own with the caller's id. That cell gets the
  * events of one connection, and its carrier is the program below. */
-#include "sim/engine/world_sender.h"
+#include "sim/containers/world_sender.h"
 
-#include "sim/engine/world_private.h"
-#include "sim/engine/world_visit.h"
+#include "sim/containers/containers.h"
+#include "sim/containers/world_visit.h"
 #include "sim/requests/conversation.h"
 
 /* Linux chooses lower ports. */

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A host keeps nothing between two rounds. So a node that has started again
  * only gets the order of the current round once more. */
-#include "sim/engine/template_rounds.h"
+#include "sim/containers/template_rounds.h"
 
 #include <string.h>
 
-#include "sim/engine/world_private.h"
+#include "sim/containers/containers.h"
 #include "sim/linux/mailbox.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/util/streams.h"

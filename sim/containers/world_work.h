@@ -3,7 +3,7 @@
 #ifndef SEEDBED_WORLD_WORK_H
 #define SEEDBED_WORLD_WORK_H
 
-#include "sim/engine/exchange_log.h"
+#include "sim/containers/exchange_log.h"
 #include "sim/engine/world.h"
 
 typedef struct WorldSpan {

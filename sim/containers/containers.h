@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The parts that containers_plugin.c gives to the world. */
+#ifndef SEEDBED_CONTAINERS_H
+#define SEEDBED_CONTAINERS_H
+
+#include "sim/containers/exchange_log.h"
+#include "sim/engine/world_private.h"
+
+/* Each adds its part, if the scenario needs it. */
+void world_setup_begin(World *world);
+void world_volumes_begin(World *world);
+
+/* world_hosts.c */
+void world_hosts_begin(World *world);
+/* Gives @cell another address at its next start, if it can have one. */
+void world_hosts_move(const World *world, Cell *cell);
+/* Replaces the image of the next node in Active.queued. Returns false if none
+ * is left. */
+bool world_hosts_replace_next(World *world, Active *active);
+
+/* world_requests.c */
+void world_requests_begin(World *world);
+void world_requests_list_places(World *world);
+/* Begins the waiting line at once, if it delays the stream of a replica. */
+void world_requests_hold_stream(World *world, Active *active);
+/* Carries out a fault with FAULT_REQUEST. */
+void world_requests_apply(World *world, Active *active);
+/* Makes the next call of world_sender_twin() for @active. */
+void world_requests_twin(World *world, Active *active);
+
+#endif
