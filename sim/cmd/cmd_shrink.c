@@ -11,7 +11,7 @@
 #include "nodes/quantity.h"
 #include "sim/cmd/command.h"
 #include "sim/nights/subfolders.h"
-#include "sim/scenario/compose/scenario_secrets.h"
+#include "sim/scenario/scenario_secrets.h"
 #include "sim/scenario/plans/plan_words.h"
 #include "sim/search/shrink.h"
 #include "sim/search/trials.h"
