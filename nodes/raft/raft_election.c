@@ -188,6 +188,7 @@ raft_election_follow(Raft *raft, uint64_t term, NodeId leader, Effects *fx)
     bool was_leader = raft->role == RAFT_LEADER;
     bool changed = raft->role != RAFT_FOLLOWER || term != raft->term ||
                    leader != raft->leader;
+    SimTime delay;
 
     g_assert(term >= raft->term || BUG(RAFT_TERM_GOES_BACK)); /* section 5.1 */
     if (!changed) {
@@ -206,8 +207,15 @@ raft_election_follow(Raft *raft, uint64_t term, NodeId leader, Effects *fx)
     if (was_leader && term > raft->term) {
         SOMETIMES(fx, RAFT_LEADER_DEPOSED);
     }
+    delay = raft_headway_delay(raft);
     raft->role = RAFT_FOLLOWER;
     raft->leader = leader;
+    /* A beaten candidate keeps its deadline. An earlier one may have passed,
+     * and then no random wait would keep it from splitting the next vote. */
+    if (leader == 0 && !BUG(RAFT_BEATEN_STANDS_EARLY)) {
+        g_assert(delay >= raft_headway_delay(raft));
+        raft->timer_base += delay - raft_headway_delay(raft);
+    }
     if (term > raft->term || (BUG(RAFT_TERM_GOES_BACK) && term < raft->term)) {
         set_term(raft, term, 0, fx);
     } else if (BUG(RAFT_DOUBLE_VOTE) && raft->vote != 0) {

@@ -113,7 +113,7 @@ judge_quorum(const DutyLeader *leader, const DutyStep *step)
                 leader->commits_at + RAFT_HEADWAY_PATIENCE / 2 *
                                          settings->election_timeout.high);
         bool long_slow =
-            leader->slow &&
+            leader->slow > 0 &&
             step->now - leader->slow_since >=
                 RAFT_HEADWAY_PATIENCE * settings->election_timeout.high;
 
@@ -196,7 +196,7 @@ duty_leader_judge(DutyLeader *leader, const DutyStep *step)
     }
     if (was->role == RAFT_LEADER) {
         if (is_slow(step)) {
-            leader->slow = true;
+            leader->slow = 2;
             leader->slow_since = leader->slow_since ?: step->now;
         }
         if (take_replies(leader, step)) {
@@ -209,7 +209,7 @@ duty_leader_judge(DutyLeader *leader, const DutyStep *step)
         if (step->timer != 0 || is->role != RAFT_LEADER) {
             judge_quorum(leader, step);
         }
-        leader->slow &= step->timer != RAFT_TIMER_ELECTION;
+        leader->slow -= leader->slow > 0 && step->timer == RAFT_TIMER_ELECTION;
     } else if (is->role == RAFT_LEADER) {
         leader->term_index = was->last + 1;
         leader->slow_since = 0;

@@ -16,8 +16,10 @@ typedef struct DutyLeader {
     SimTime counted_at;  /* the next value of that for a busy disk */
     unsigned sync_count;
     SimTime slow_since; /* `slow` was first set in its term; 0: never */
-    bool slow;          /* entries or timers were late since its last look */
-    DutySet upgraded;   /* they have said that they can read an identity */
+    /* So many looks may still find late entries or timers. The heartbeat that
+     * notices them may come just after the first look. */
+    unsigned slow;
+    DutySet upgraded; /* they have said that they can read an identity */
     /* By node, the leader included: the last entry that it has acknowledged,
      * the last sequence that it has answered, and when it was last heard. */
     uint64_t match[DUTY_NODES_MAX + 1];

@@ -1,0 +1,10 @@
+# An overloaded leader lets another node try. Then too few nodes are left to elect one,
+# so they beat each other again and again. Each must still draw its time-outs.
+
+title: Candidates after a slow leader
+duration: 20 s
+nodes: {count: 5, program: raft-kv, config: {batch_max_entries: 1, inflight_max: 2, pre_vote: off}}
+network: {links: delay 40ms 35ms}
+clients: [{count: 2, rate: 30/s, stop: 7 s, keys: 500, timeout: 300 ms, mix: {write: 1}}]
+faults: {timed: [{at: 7 s, kind: kill, nodes: [n3, n4, n5]}]}
+expect: {safety: true, duties: true}
