@@ -13,6 +13,7 @@
 #include "sim/tries/try_rows.h"
 #include "sim/tries/judge/try_state.h"
 #include "sim/util/json_read.h"
+#include "sim/util/mask.h"
 
 #define FAR_TRIES_MAX 48u
 
@@ -57,7 +58,12 @@ lists(JsonNode *node, const char *name, const char *text)
 {
     g_auto(GStrv) texts = json_read_texts(node, name);
 
-    return g_strv_contains((const char *const *)texts, text);
+    for (char **one = texts; *one != NULL; one++) {
+        if (g_str_equal(*one, text) || mask_hides_difference(*one, text)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* Returns true if a try of @method has shown the finding. */
