@@ -270,9 +270,11 @@ walk(const YamlNode *root, const YamlNode *node, const char *folder,
             add(root, key, text);
         } else if (strcmp(key, "password") == 0) {
             add(root, "password", text);
+        } else if (g_ascii_strcasecmp(key, "header.cookie") == 0) {
+            add(root, "cookie", text);
         } else if (g_str_has_prefix(key, "header.")) {
-            /* The last word follows a scheme such as Bearer. */
-            const char *blank = strrchr(text, ' ');
+            /* The secret may follow a scheme such as Bearer. */
+            const char *blank = strchr(text, ' ');
 
             add_argument(root, strchr(key, '.') + 1, blank ? blank + 1 : text);
             add_within(root, key, text);

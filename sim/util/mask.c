@@ -139,17 +139,6 @@ mask_text(char *text)
     return text;
 }
 
-static bool
-covers(const char *masked, const char *text)
-{
-    g_autofree char *escaped = g_regex_escape_string(masked, -1);
-    g_autoptr(GString) pattern = g_string_new(escaped);
-
-    g_string_replace(pattern, "\\*\\*\\*", "\\S+", 0);
-    return g_regex_match_simple(g_string_append(pattern, "\\z")->str, text,
-                                G_REGEX_RAW | G_REGEX_ANCHORED, 0);
-}
-
 bool
 mask_hides_difference(const char *one, const char *other)
 {
@@ -160,7 +149,7 @@ mask_hides_difference(const char *one, const char *other)
     }
     left = mask_text(g_utf8_make_valid(one, -1));
     right = mask_text(g_utf8_make_valid(other, -1));
-    return covers(left, right) || covers(right, left);
+    return g_str_equal(left, right);
 }
 
 static ssize_t

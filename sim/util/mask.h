@@ -13,8 +13,7 @@ void mask_add(const char *before, const char *secret, const char *after);
 /* Takes @text, and returns it with stars for secrets. The caller owns that. */
 char *mask_text(char *text);
 /* Returns true if one of the texts has stars, and they are equal but for
- * secrets. Stars also match any one word, because the process that wrote them
- * may have known more secrets than this one. */
+ * secrets. */
 bool mask_hides_difference(const char *one, const char *other);
 /* Returns a stream to standard output that masks each line. Borrowed. */
 FILE *mask_stdout(void);

@@ -42,7 +42,7 @@ duration: 1 s
 nodes: {count: 1, command: 'echo bad login $API_TOKEN; exit 3', variables: {API_TOKEN: zebraInFile}}
 clients:
   - workload: inserts
-    config: {driver: http, port: 80, add: 'PUT /{value}', list: GET /, header.Authorization: Bearer zebraBearer, header.X-Api-Key: zebraApiKey}
+    config: {driver: http, port: 80, add: 'PUT /{value}', list: GET /, header.Authorization: 'Bearer zebraBearer v=1', header.Cookie: id=zebraCookie, header.X-Api-Key: zebraApiKey}
 END
 set -- own.yaml --jobs 1 --repeat 1 --vary nodes.variables.API_TOKEN=zebraFirst,zebraSecond
 expect 1 "$seedbed" sweep "$@" --out varied --quiet
@@ -52,14 +52,14 @@ sed -n '/^- kind/,$p' "$folder/stdout" >masked.yaml
 expect 1 "$seedbed" merge merged varied
 expect 0 "$seedbed" pack varied --no-secrets --out own
 tar -xzOf own/*.gz >unpacked
-expect 1 env API_TOKEN=zebraFirst AUTHORIZATION=zebraBearer X_API_KEY=zebraApiKey "$seedbed" replay own/*.gz
+expect 1 env API_TOKEN=zebraFirst AUTHORIZATION='zebraBearer v=1' COOKIE=id=zebraCookie X_API_KEY=zebraApiKey "$seedbed" replay own/*.gz
 says '^the same'
 # The suggested entry accepts the failure, and so does one of an older build.
 sed 's/[*][*][*]/zebraInFile/' masked.yaml >plain.yaml
 for known in masked.yaml plain.yaml; do
     "$seedbed" run own.yaml --no-out --known $known >"$folder/stdout" || [ $? = 2 ] || fail "$known accepts nothing"
 done
-expect 1 "$seedbed" run own.yaml --no-out --known masked.yaml --set 'nodes.command=echo bad login for root; exit 3'
+expect 1 "$seedbed" run own.yaml --no-out --known masked.yaml --set 'nodes.command=echo bad login root; exit 3'
 set -- env SEEDBED="$seedbed" FOR=1s REPEAT=1 OPTIONS='--jobs 1' sh "$srcdir/tests/nightly/nightly.sh" own.yaml
 expect 1 "$@"
 says '^shrunk: .*bad login \*\*\*$'
