@@ -3,7 +3,6 @@
  * left out, a retest does it. The ties also say how to cause the failure. */
 #include "sim/nights/ties.h"
 #include "sim/scenario/plans/plan_words.h"
-#include "sim/search/clock_lines.h"
 #include "sim/search/shrink_private.h"
 #include "sim/util/pool.h"
 
@@ -90,7 +89,6 @@ shrink_recipe(const Shrink *shrink)
         const Tie *tie = shrink->ties.items, *end = tie + shrink->ties.count;
         g_autofree char *words =
             plan_words(fault, origin != SIM_NEVER ? origin : 0);
-        g_auto(GStrv) parts = g_strsplit(words, " ", 4); /* "at 2 s ..." */
 
         while (tie < end &&
                (tie->number != fault->number || !tie->place.host)) {
@@ -99,28 +97,25 @@ shrink_recipe(const Shrink *shrink)
         if (fault->kind == FAULT_HEAL_CORE) {
             continue;
         }
+        g_string_append_printf(out, "%s%s", joint, words);
+        put_targets(out, shrink->result->run.story, fault);
+        joint = "; then ";
         if (tie == end || fault->ordered != NULL || words[0] != 'a') {
-            g_string_append_printf(out, "%s%s", joint, words);
-        } else if (tie->neighbour[0] == '\0') {
-            g_string_append_printf(out, "%s%s just %s \"%s\"", joint, parts[3],
+            continue;
+        }
+        if (tie->neighbour[0] == '\0') {
+            g_string_append_printf(out, ", just %s \"%s\"",
                                    tie->place.before ? "before" : "after",
                                    tie->place.point);
         } else {
             g_string_append_printf(
-                out, "%s%s between \"%s\" and \"%s\"", joint, parts[3],
+                out, ", between \"%s\" and \"%s\"",
                 tie->place.before ? tie->neighbour : tie->place.point,
                 tie->place.before ? tie->place.point : tie->neighbour);
         }
-        if (plan_fault_count(plan) > 1) {
-            put_targets(out, shrink->result->run.story, fault);
-        }
-        joint = "; then ";
     }
-    g_string_append_printf(out, "%s%s%s%s.",
+    g_string_append_printf(out, "%s%s%s.",
                            *joint ? "" : "run it without faults",
-                           clock_lines_needed(shrink->best->scenario)
-                               ? ", with the wrong clocks of nodes.clock"
-                               : "",
                            *cause ? "; cause of the stall: " : "", cause);
     return g_string_free(out, FALSE);
 }

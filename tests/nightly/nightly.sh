@@ -207,10 +207,7 @@ shrink_new() {
         logged "$new/shrunk.txt" shrink "$new" --for "${shrink}s" \
             $(retest_options | grep -E '^(--jobs|-j)') 2>"$new/shrunk.log"
         [ -s "$new/shrunk.txt" ] || echo "not shrunk: $(tail -n 1 "$new/shrunk.log")"
-        # The last sentence has the whole plan, if that is small.
-        last='^$'
-        ! grep -aq '^  To make it fail' "$new/shrunk.txt" || last=' runs in .* s$'
-        sed "1s/^/\\nshrunk: /; 2d; /^ *before  *after\$/,/$last/d; /^\$/d" "$new/shrunk.txt"
+        sed '1s/^/\nshrunk: /; 2d; /^ *before  *after$/,/^$/d; /^$/d' "$new/shrunk.txt"
     done <"$results/.new"
     worst=$((${stopped:-0} && before < 2 ? 2 : before))
 }

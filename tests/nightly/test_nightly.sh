@@ -50,7 +50,6 @@ says '^  new in raft \(bad.yaml\), [0-9]+ of [0-9]+ runs$'
 says " replay $folder/nights/[^/]*Z/bad/failures/"
 says '^shrunk: raft, seed '
 says '^  To make it fail: run it without faults'
-[ "$(grep -A 1 '^shrunk: ' "$folder/stdout" | grep -c 'no fault is needed')" = 0 ] || fail "the plan is told twice"
 export SHRINK=off
 says '^    new, [1-9][0-9]* seeds, first seed [0-9]+'
 second=$(readlink nights/last)

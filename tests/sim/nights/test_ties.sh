@@ -128,5 +128,5 @@ sed -i 's/^time.sleep(start)/for _ in range(10): time.sleep(0.1)/' app.py
 run 1 --set "faults.timed=[$(seq -f '{at: %g50 ms, kind: pause, nodes: n1, for: 250 ms}, ' \
     -s '' 1 4 9){at: 1.66 s, kind: crash, nodes: n1, for: 100 ms}]"
 expect 0 "$seedbed" shrink run --jobs 1
-says '^  To make it fail: power loss of n1 [^;]* between "[^;]*/mark" and "[^;]*"\.$'
+says '^  To make it fail: at [^;]* power loss of n1 [^;]* between "[^;]*/mark" and "[^;]*"\.$'
 nothing_left

@@ -16,8 +16,8 @@ typedef struct DutyLeader {
     SimTime counted_at;  /* the next value of that for a busy disk */
     unsigned sync_count;
     SimTime slow_since; /* `slow` was first set in its term; 0: never */
-    /* So many looks may still find late entries or timers. The heartbeat that
-     * notices them may come just after the first look. */
+    /* The coming quorum checks at which the leader may count as slow. The
+     * heartbeat that notices a delay may come just after the first one. */
     unsigned slow;
     DutySet upgraded; /* they have said that they can read an identity */
     /* By node, the leader included: the last entry that it has acknowledged,
