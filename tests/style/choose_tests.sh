@@ -21,6 +21,7 @@ tests_of() {
     plots/wireshark/*) pattern=sim/capture/ ;;
     plots/* | sim/findings/*) pattern=sim/report/ ;;
     sim/companion/*) pattern=sim/protocols/ ;;
+    sim/containers/*) pattern='sim/(engine/|.*compose)' ;;
     sim/hooks/* | sim/stacks/*) pattern=sim/tries/ ;;
     sim/image/*) pattern='sim/.*(image|compose)' ;;
     *)

@@ -249,8 +249,9 @@ by_answers(Restart *self)
     return symptom;
 }
 
-/* A stale connection may cost a worker one job, and lost data all results. After
- * a refusal at the start, the worker may be a thread that has never begun. */
+/* A stale connection may cost a worker one job, and lost data all results.
+ * After a refusal at the start, the worker may be a thread that has never
+ * begun. */
 static TrySymptom *
 by_worker(const Restart *self)
 {

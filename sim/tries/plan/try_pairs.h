@@ -10,7 +10,8 @@
  * has its exchanges. */
 void try_pairs_find(Arena *arena, const GPtrArray *all, GArray *requests,
                     TryObservation *baseline);
-/* Makes @root a partner as it is. Returns its number, or 0 if it cannot be sent. */
+/* Makes @root a partner as it is. Returns its number, or 0 if it cannot be
+ * sent. */
 unsigned try_pairs_add(Arena *arena, TryObservation *baseline,
                        const Exchange *root);
 

@@ -97,8 +97,9 @@ typedef struct TryRequest {
      * limit, or else the last. */
     TryMoment later;
     bool at_limit;
-    /* Only if its caller has used its service before the tests began: its moment,
-     * from before the tests connect, because a restart breaks connections. */
+    /* Only if its caller has used its service before the tests began: its
+     * moment, from before the tests connect, because a restart breaks
+     * connections. */
     TryMoment start;
     TryRace race;
 } TryRequest;

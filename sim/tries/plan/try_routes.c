@@ -147,7 +147,8 @@ try_routes_rename(Arena *arena, const GArray *requests, TrySymptom *symptom)
             }
         }
     }
-    /* An older kind with a text was accepted at the path, with or without a part. */
+    /* An older kind with a text was accepted at the path, with or without a
+     * part. */
     for (size_t i = 0;
          i < 2 * old.n_was && !g_str_equal(old.route, symptom->route); i++) {
         if (strchr(symptom->was[i / 2], '\n') != NULL) {
