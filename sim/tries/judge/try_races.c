@@ -489,7 +489,8 @@ stale_read(const TryCase *self, const TryObservation *seen,
 }
 
 /* Two successes with the right data do harm if both pass a login for one use,
- * or if different requests are promised the same thing. */
+ * or if different requests are promised the same thing. If twins both create
+ * one thing or pass one precondition, only their equal bodies hide a loss. */
 static int
 rank_of_winners(const Race *self)
 {
@@ -499,7 +500,10 @@ rank_of_winners(const Race *self)
     if (!self->twins && !reader_is_among(refusal->status, "404 410")) {
         return 72;
     }
-    return hands_out(base) ||
+    return hands_out(base) || g_str_equal(refusal->status, "412") ||
+                   (self->twins &&
+                    g_str_equal(base->tried->answer->status, "201") &&
+                    g_str_equal(base->tried->retry->status, "201")) ||
                    (!pattern_matches(DELETION, base->evidence->route) &&
                     (g_str_equal(refusal->status, "401") ||
                      pattern_matches("(?i)(log|sign).?in", refusal->location)))

@@ -127,6 +127,7 @@ ROUTES = {
     "text": lambda: edit("page", "b") and 303,
     "seats": lambda: 409 if redis("LLEN seats") == "2" else redis("RPUSH seats a") and 201,
     "coupon": lambda: 409 if redis("EXISTS coupon") == "1" else redis("SET coupon a") and 200,
+    "match": lambda: 412 if redis("GET etag") == "b" else redis("SET etag b") and 200,
     "hits": lambda: redis(f"SET hits {int(redis('GET hits').replace('$-1', '0')) + 1}") and 200,
     "fragile": lambda: 201 if redis("SADD fragile a") == "1" else os._exit(1),
     "left": lambda: claim("left"),
