@@ -12,6 +12,7 @@
 #include "sim/tries/plan/try_pairs.h"
 
 #define OVERTAKERS 3u  /* writes of the tests during one hold */
+#define NO_PAUSE   2u  /* a bit of closeness() */
 #define SAME_URL   4u  /* a bit of closeness() */
 #define RECENT     64u /* claims and starts that are searched */
 /* The requests of jobs that start so close together may be mixed. */
@@ -91,7 +92,7 @@ closeness(const Jobs *self, unsigned earlier, unsigned later)
     return one == NULL || other == NULL ||
                    other->began > one->began + TRY_TIMES_HOLD
                ? 0
-               : 1u + 2u * (other->began < one->ended + TRY_JOBS_PAUSE) +
+               : 1u + NO_PAUSE * (other->began < one->ended + TRY_JOBS_PAUSE) +
                      SAME_URL * (g_str_has_prefix(one->target, other->target) ||
                                  g_str_has_prefix(other->target, one->target));
 }
@@ -187,6 +188,7 @@ add(Jobs *self, TryLate late, const Exchange *one)
     unsigned last = write_from(self, self->next - 1, -1), from = self->next - 1;
     unsigned next = write_from(self, self->next, 1);
     unsigned earlier = write_from(self, last - 1, -1);
+    unsigned near = closeness(self, last, self->next);
     const Exchange *cause,
         *turn = g_hash_table_lookup(self->turns, statement_of(self, one, NULL));
 
@@ -242,8 +244,9 @@ add(Jobs *self, TryLate late, const Exchange *one)
         late.starts = 1;
         offer(self, late, TRY_JOBS_SPREAD, 1);
     }
+    /* A read shows a replica's lag best. After a pause, only writes count. */
     late.score =
-        1 + closeness(self, last, self->next) * (next != self->next ? 2 : 1);
+        1 + near * ((next != self->next) == ((near & NO_PAUSE) != 0) ? 2 : 1);
     for (unsigned i = self->streams->len, slot = TRY_JOBS_TURNS;
          i-- > 0 && slot < TRY_JOBS_SPREAD && !late.job;) {
         if (one->role == READER_COMMITS &&

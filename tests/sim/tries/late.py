@@ -125,6 +125,12 @@ def worker() -> None:
 
 def tests() -> None:
     time.sleep(3)
+    if CASE == "replica-both":
+        for word, request in ("a", "GET /text"), ("b", "POST /text?is=reply"), ("c", "GET /text"):
+            http(f"POST /text?is={word}")
+            time.sleep(0.5)
+            assert http(request) == word
+        return
     if CASE.startswith("replica"):
         http("POST /text?is=new")
         time.sleep(0 if CASE == "replica" else 0.5)
