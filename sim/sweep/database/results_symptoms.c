@@ -93,6 +93,7 @@ results_symptoms_group(const ResultsSymptom *all, size_t count)
     for (size_t i = 0; i < count; i++) {
         g_autofree char *cause = cause_of(&all[i]);
 
+        g_assert(all[i].kind != NULL);
         if (IS(all[i].class, "twins pairs") &&
             (*all[i].table ? g_str_has_suffix(all[i].kind, all[i].table)
                            : strstr(all[i].kind, ": 5xx ") != NULL)) {

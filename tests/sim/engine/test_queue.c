@@ -275,6 +275,8 @@ model_pop(Model *model, const char *name)
         ck_abort_msg("%s: empty too early", name);
     }
     g_tree_remove(model->wants, first);
+    /* The queue must keep each byte, whatever the payload. */
+    /* NOLINTNEXTLINE(bugprone-suspicious-memory-comparison) */
     if (memcmp(&got, &want, sizeof(got)) != 0) {
         ck_abort_msg("%s: step %" G_GUINT64_FORMAT
                      ": got event %" G_GUINT64_FORMAT " at %" G_GUINT64_FORMAT
