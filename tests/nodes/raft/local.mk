@@ -6,5 +6,6 @@ UNIT_TESTS += %D%/test_raft_read
 UNIT_TESTS += %D%/test_raft_recovery
 UNIT_TESTS += %D%/test_raft_rules
 UNIT_TESTS += %D%/test_raft_wire
+SHELL_TESTS += %D%/test_founding.sh
 
 EXTRA_DIST += %D%/raft_rules.def

@@ -220,9 +220,9 @@ broker-stale-replica broker-cluster leader-completeness
 EOF
 
 # A duty notices many bugs first. The invariants must find them without it, except
-# for one that needs an older node, and one that only makes split votes likelier.
+# for one that needs an older node.
 grep ',"duty-' "$folder/all/bugs.csv" | cut -d, -f1 |
-    grep -vxE 'raft-identity-early|raft-beaten-stands-early' >"$folder/by-duty"
+    grep -vx 'raft-identity-early' >"$folder/by-duty"
 while read -r bug; do
     scenario=$(grep "^| \`$bug\`" "$folder/all/README.md" | cut -d'|' -f9 | tr -d ' ')
     code=0
