@@ -34,7 +34,7 @@ include sim/stacks/local.mk
 include sim/tries/local.mk
 include sim/findings/local.mk
 endif
-# Each build needs this header, because sim/nights/retest.h includes it.
+# Each build needs this header, because `retest` includes it.
 BUILT_SOURCES += %D%/tries/judge/try_record.pb-c.h
 CLEANFILES += %D%/tries/judge/try_record.pb-c.c %D%/tries/judge/try_record.pb-c.h
 include sim/nights/local.mk
