@@ -366,6 +366,7 @@ resolve(World *world, Active *active)
 
     memset(active->nodes, 0, hosts + 1);
     memset(active->peers, 0, hosts + 1);
+    active->leader = view.leader;
     view.unfit = unfit;
     if (fault->kind == FAULT_UPGRADE) {
         world_apply_upgraded(world, fault, unfit);

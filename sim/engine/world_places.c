@@ -35,7 +35,7 @@ strike_of(const World *world, const Active *active)
 {
     WorldStrike strike = {active->fault->number, active->fault->at,
                           .reached_by = active->reached_by,
-                          .lasts = active->in_force};
+                          .leader = active->leader, .lasts = active->in_force};
 
     if (active->reached_by != 0) {
         strike.at = world_plan_time(world, active->reached_at);

@@ -25,6 +25,7 @@ typedef struct WorldStrike {
     SimTime at;
     NodeId reached_by; /* 0 without a point */
     NodeId only;       /* its single target, or 0 */
+    NodeId leader;     /* just before it, or 0 */
     uint64_t targets;  /* has bit id % 64 for each */
     uint64_t peers;    /* the same bits for the other side */
     bool lasts;        /* it is in force at the end of the run */

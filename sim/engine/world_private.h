@@ -25,6 +25,7 @@ typedef struct Active {
     uint64_t *work;       /* [host_count + 1]: what the node had done when this
                            * line stopped it, see world_account_stop(); NULL: it
                            * stopped none */
+    NodeId leader;        /* when its targets were chosen, or 0 */
     uint32_t rule;        /* of the partition, or 0 */
     NetemConfig netem;    /* for FAULT_LINK */
     bool ordered;         /* by a program that has not ordered its end yet */

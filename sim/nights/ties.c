@@ -200,7 +200,6 @@ tie_at(Tie tie, const WorldPlaces *places, const WorldPlace *place)
     g_autoptr(GPtrArray) all = occurrences(places, place);
     const WorldPlace **each = (const WorldPlace **)all->pdata;
     unsigned index = 0;
-    int step = place->before ? -1 : 1;
 
     while (each[index]->at < place->at) {
         index++;
@@ -209,17 +208,6 @@ tie_at(Tie tie, const WorldPlaces *places, const WorldPlace *place)
     tie.occurrence = index + 1;
     tie.of = all->len;
     tie.hit_at = place->at;
-    tie.neighbour[0] = '\0';
-    for (ptrdiff_t i = place - places->items + step;
-         !place->peer && !*tie.neighbour && i >= 0 && i < places->count;
-         i += step) {
-        const WorldPlace *next = &places->items[i];
-
-        if (next->host == place->host && next->peer == 0 &&
-            !g_str_has_prefix(next->point, "print ")) {
-            g_strlcpy(tie.neighbour, next->point, sizeof tie.neighbour);
-        }
-    }
     if (place->before && place->peer == 0) {
         tie.place.at = index > 0 ? each[index - 1]->at + 1 : 1;
     }

@@ -15,8 +15,6 @@ typedef struct Tie {
     SimTime hit_at;          /* when the place came */
     unsigned occurrence, of; /* among equal places, from 1 */
     NodeId only;             /* as in WorldStrike */
-    /* The host's call on the other side of the fault, or "". Not stored. */
-    char neighbour[sizeof(((WorldPlace *)NULL)->point)];
 } Tie;
 
 /* Plain data. */

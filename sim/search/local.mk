@@ -19,6 +19,7 @@ libsim_a_SOURCES += %D%/shrink_guard.c
 libsim_a_SOURCES += %D%/shrink_halves.c
 libsim_a_SOURCES += %D%/shrink_knob.c %D%/shrink_knob.h
 libsim_a_SOURCES += %D%/shrink_private.h
+libsim_a_SOURCES += %D%/shrink_recipe.c
 libsim_a_SOURCES += %D%/shrink_removal.c %D%/shrink_removal.h
 libsim_a_SOURCES += %D%/shrink_search.c
 libsim_a_SOURCES += %D%/shrink_seeds.c

@@ -69,7 +69,7 @@ shrink_run(const ShrinkOptions *options, ShrinkResult *result, GError **error)
                                               : SHRINK_BAD_ARGUMENTS;
         }
         result->runs += trials_runs(shrink->trials);
-        result->cpu_ns = trials_cpu_ns(shrink->trials);
+        result->cpu_ns += trials_cpu_ns(shrink->trials);
         result->wall_ns = trials_wall_ns(shrink->trials);
         result->lacked_file = trials_lacked_file(shrink->trials);
         result->complete = !trials_over(shrink->trials) && !result->lacked_file;

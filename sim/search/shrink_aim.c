@@ -7,12 +7,9 @@
 #include "sim/search/shrink_private.h"
 #include "sim/search/shrink_removal.h"
 
-#define ANCHORS         3u             /* places before each fault */
-#define DISTANCE_MAX    (250 * SIM_MS) /* from such a place to the fault */
-#define SPAN_MAX_S      0.5 /* any fault may fall into a longer operation */
-#define AIM_NS          (40 * SIM_S) /* of estimated CPU time */
-#define TRIES_MIN       24u
-#define TRIES_PER_FAULT 6u
+#define ANCHORS      3u             /* places before each fault */
+#define DISTANCE_MAX (250 * SIM_MS) /* from such a place to the fault */
+#define SPAN_MAX_S   0.5 /* any fault may fall into a longer operation */
 
 /* A fault, and a place that it follows. Lower ranks come first. */
 typedef struct Aim {
@@ -123,7 +120,7 @@ add_aims(GArray *aims, const Aim *anchor, uint64_t turns,
     for (unsigned i = 0; i < own->len; i++) {
         g_array_index(own, Aim, i).rank = (i + 1) * turns;
     }
-    g_array_append_vals(aims, own->data, MIN(own->len, 4 * TRIES_MIN));
+    g_array_append_vals(aims, own->data, own->len);
 }
 
 /* An aim without a strike gives the run without faults. */
@@ -149,10 +146,10 @@ make_aimed(void *aims, unsigned index)
     return trials_one_settle(g_steal_pointer(&trial));
 }
 
-/* Faults that the failure's own reports point to come first, and mere delays
+/* Faults that the failure's own reports point to come first, then the latest, and mere delays
  * last. The suspect number k gets one turn in k * k. */
 void
-shrink_aim(Shrink *shrink)
+shrink_aim(Shrink *shrink, unsigned tries)
 {
     g_autoptr(Trial) base = trials_one_copy(shrink->best), without = NULL;
     const Plan *plan = base->scenario->timed;
@@ -163,7 +160,6 @@ shrink_aim(Shrink *shrink)
     g_autofree char *report = NULL,
                     *path = g_build_filename(shrink->folder->path,
                                              "linearizability.txt", NULL);
-    uint64_t tries = MAX(AIM_NS / MAX(answer->cost_ns, 1), TRIES_MIN);
 
     if (plan_fault_count(plan) <= 1) {
         return;
@@ -184,9 +180,12 @@ shrink_aim(Shrink *shrink)
                                 1e9);
 
             add_anchors(anchors, places, aim,
-                        2u * !blamed + (fault->kind == FAULT_DISK_SLOW ||
-                                        fault->kind == FAULT_SLOW ||
-                                        fault->kind == FAULT_LINK));
+                        (blamed              ? 0u
+                         : anchors->len == 0 ? 2u
+                                             : 3u) +
+                            (fault->kind == FAULT_DISK_SLOW ||
+                             fault->kind == FAULT_SLOW ||
+                             fault->kind == FAULT_LINK));
         }
     }
     if (anchors->len == 0 || !(without = make_aimed(&(Aim){.base = base}, 0))) {
@@ -201,7 +200,5 @@ shrink_aim(Shrink *shrink)
         add_aims(aims, anchor, k * k, calm);
     }
     g_array_sort(aims, by_rank);
-    tries = MIN(tries, TRIES_PER_FAULT * (uint64_t)plan->count);
-    (void)shrink_try(shrink, aims->data, (unsigned)MIN(aims->len, tries),
-                     make_aimed);
+    (void)shrink_try(shrink, aims->data, MIN(aims->len, tries), make_aimed);
 }

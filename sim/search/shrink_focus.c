@@ -61,20 +61,14 @@ shrink_strike(const WorldPlaces *places, const Fault *fault)
     return NULL;
 }
 
-bool
-shrink_is_drawn(const char *selector)
-{
-    return g_regex_match_simple("\\b(one|leader|followers?|m..ority)\\b",
-                                selector ?: "", G_REGEX_RAW, 0);
-}
-
-/* Replaces a @selector that depends on the run by the nodes among @hosts. */
-static void
-pin(char **selector, uint64_t hosts, const Scenario *scenario)
+void
+shrink_pin(char **selector, uint64_t hosts, const Scenario *scenario)
 {
     g_autoptr(GString) list = g_string_new(NULL);
 
-    if (!shrink_is_drawn(*selector) || scenario->node_count >= 64) {
+    if (!g_regex_match_simple("\\b(one|leader|followers?|m..ority)\\b",
+                              *selector ?: "", G_REGEX_RAW, 0) ||
+        scenario->node_count >= 64) {
         return;
     }
     for (NodeId id = 1; id <= scenario->node_count; id++) {
@@ -118,8 +112,8 @@ make_focused(void *user, unsigned index)
         }
         if ((choice == PINNED || choice == WIDE) && strike &&
             !plan_point(fault)) {
-            pin(&fault->nodes, strike->targets, scenario);
-            pin(&fault->peers, strike->peers, scenario);
+            shrink_pin(&fault->nodes, strike->targets, scenario);
+            shrink_pin(&fault->peers, strike->peers, scenario);
         }
     }
     if (index > WIDE) {

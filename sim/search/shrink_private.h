@@ -46,7 +46,6 @@ typedef struct Shrink {
     ShrinkOutcome outcome; /* of the original without faults */
     ShrinkProgress progress;
     TrialAnswer original;
-    Ties ties; /* of the result */
 } Shrink;
 
 /* Takes @trial, which fails in the same way and becomes the best run. */
@@ -73,13 +72,13 @@ Trial *shrink_with_lines(const Trial *base, const uint8_t *keep);
 WorldPlaces *shrink_survey(Shrink *shrink, const Trial *trial);
 /* Returns the strike of @fault in @places, or NULL. Borrowed. */
 const WorldStrike *shrink_strike(const WorldPlaces *places, const Fault *fault);
-/* Returns true if the run decides whom @selector hits. It may be NULL. */
-bool shrink_is_drawn(const char *selector);
+/* Replaces a *@selector that depends on the run by the nodes among @hosts. */
+void shrink_pin(char **selector, uint64_t hosts, const Scenario *scenario);
 /* Tries only the faults in force at the failure, with the old seed and up to
  * @seeds others. */
 void shrink_focus(Shrink *shrink, unsigned seeds);
-/* Tries single faults at moments like those at which they struck. */
-void shrink_aim(Shrink *shrink);
+/* Tries single faults at up to @tries moments like those of their strikes. */
+void shrink_aim(Shrink *shrink, unsigned tries);
 /* Tries the run without any of its faults. */
 void shrink_no_faults(Shrink *shrink);
 /* Removes large parts of the plan until @goal faults are left. Returns false if
@@ -100,6 +99,6 @@ bool shrink_seeds_fewer(Shrink *shrink);
 /* Ties the faults in the folder of the result (ties.h). */
 void shrink_ties(Shrink *shrink);
 /* Returns ShrinkResult.recipe, which the caller owns. */
-char *shrink_recipe(const Shrink *shrink);
+char *shrink_recipe(Shrink *shrink);
 
 #endif

@@ -17,6 +17,12 @@
 #define TRIES_MAX   768u
 /* The events of such a row, roughly. */
 #define TRIES_EVENTS 6000000u
+/* The same for Linux programs. A row ends after an estimated CPU time, but not
+ * before LINUX_MIN tries. */
+#define LINUX_FIRST 8u
+#define LINUX_MIN   24u
+#define LINUX_MAX   128u
+#define LINUX_NS    (40 * SIM_S)
 
 /* The trials that a step offers. */
 typedef struct Offer {
@@ -109,12 +115,23 @@ shrink_search_faults(Shrink *shrink)
         (void)step_idle(shrink);
         (void)step_alone(shrink);
         shrink_focus(shrink, 0);
-        shrink_aim(shrink);
-        if (shrink_halves(shrink, SHRINK_MANY_FAULTS, TRIES_FIRST)) {
+        /* Parts soon find a common failure, and only aiming a rare one. */
+        for (unsigned tries = LINUX_FIRST; tries <= LINUX_MAX; tries *= 4) {
+            unsigned most = (unsigned)MIN(
+                tries,
+                MAX(LINUX_NS / MAX(shrink->answer.cost_ns, 1), LINUX_MIN));
+            bool few = shrink_halves(shrink, SHRINK_GOAL_FAULTS, most);
+
             (void)step_alone(shrink);
-            (void)step_lines(shrink);
-            (void)shrink_halves(shrink, SHRINK_GOAL_FAULTS, TRIES_FIRST);
-            (void)step_lines(shrink);
+            if (shrink->best->scenario->timed->count <= SHRINK_MANY_FAULTS) {
+                (void)step_lines(shrink);
+            }
+            shrink_aim(shrink, few ? 2 * LINUX_FIRST : most);
+            if (most < tries ||
+                plan_fault_count(shrink->best->scenario->timed) <=
+                    SHRINK_GOAL_FAULTS) {
+                break;
+            }
         }
     } else if (shrink->start.faults > SHRINK_GOAL_FAULTS) {
         (void)step_duration(shrink);

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Ties the faults of the result, in a process that can be stopped. If that is
- * left out, a retest does it. The ties also say how to cause the failure. */
+ * left out, a retest does it. */
 #include "sim/nights/ties.h"
-#include "sim/scenario/plans/plan_words.h"
 #include "sim/search/shrink_private.h"
 #include "sim/util/pool.h"
 
@@ -48,7 +47,6 @@ shrink_ties(Shrink *shrink)
     if (answer.good && answer.reply->len == sizeof(Ties)) {
         const Ties *ties = (const void *)answer.reply->data;
 
-        shrink->ties = *ties;
         result->runs += ties->runs;
         result->ties = g_hash_table_new_full(NULL, NULL, NULL, g_free);
         for (const Tie *tie = ties->items; tie < ties->items + ties->count;
@@ -60,62 +58,4 @@ shrink_ties(Shrink *shrink)
         }
     }
     g_clear_pointer(&answer.reply, g_byte_array_unref);
-}
-
-/* Appends the nodes that a drawn selector of @fault hit in @story, so that the
- * reader sees whether several faults met at one node. */
-static void
-put_targets(GString *out, const char *story, const Fault *fault)
-{
-    g_autofree char *pattern =
-        g_strdup_printf(" s  fault %u: \\S+ (n\\d+(?: n\\d+)*)", fault->number);
-    g_auto(GStrv) parts = g_regex_split_simple(pattern, story, G_REGEX_RAW, 0);
-
-    if (shrink_is_drawn(fault->nodes) && g_strv_length(parts) > 1) {
-        g_string_append_printf(out, " (%s)", parts[1]);
-    }
-}
-
-char *
-shrink_recipe(const Shrink *shrink)
-{
-    const Plan *plan = shrink->best->scenario->timed;
-    const char *cause = shrink->answer.cause, *joint = "";
-    SimTime origin = shrink->answer.plan_origin;
-    GString *out = g_string_new("To make it fail: ");
-
-    for (unsigned i = 0; i < plan->count; i++) {
-        const Fault *fault = &plan->faults[i];
-        const Tie *tie = shrink->ties.items, *end = tie + shrink->ties.count;
-        g_autofree char *words =
-            plan_words(fault, origin != SIM_NEVER ? origin : 0);
-
-        while (tie < end &&
-               (tie->number != fault->number || !tie->place.host)) {
-            tie++;
-        }
-        if (fault->kind == FAULT_HEAL_CORE) {
-            continue;
-        }
-        g_string_append_printf(out, "%s%s", joint, words);
-        put_targets(out, shrink->result->run.story, fault);
-        joint = "; then ";
-        if (tie == end || fault->ordered != NULL || words[0] != 'a') {
-            continue;
-        }
-        if (tie->neighbour[0] == '\0') {
-            g_string_append_printf(out, ", just %s \"%s\"",
-                                   tie->place.before ? "before" : "after",
-                                   tie->place.point);
-        } else {
-            g_string_append_printf(
-                out, ", between \"%s\" and \"%s\"",
-                tie->place.before ? tie->neighbour : tie->place.point,
-                tie->place.before ? tie->place.point : tie->neighbour);
-        }
-    }
-    g_string_append_printf(out, "%s%s%s.",
-                           *joint ? "" : "run it without faults",
-                           *cause ? "; cause of the stall: " : "", cause);
-    return g_string_free(out, FALSE);
 }

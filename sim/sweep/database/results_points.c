@@ -6,6 +6,7 @@
 
 #include "nodes/hash.h"
 #include "sim/sweep/database/results_private.h"
+#include "sim/util/mask.h"
 
 /* The numbers of tries are from this one to twice as much. */
 #define TRY_FIRST UINT64_C(1000000000000000000)
@@ -100,7 +101,8 @@ results_add_points(Results *results, uint64_t number, const char *text,
         for (int i = 1; i <= 3; i++) {
             sqlite3_bind_int64(add, i, g_ascii_strtoll(rest, &rest, 10));
         }
-        sqlite3_bind_text(add, 4, rest + 1, -1, SQLITE_STATIC);
+        /* In a point, the stars of a mask still match the secret. */
+        sqlite3_bind_text(add, 4, mask_text(g_strdup(rest + 1)), -1, g_free);
         sqlite3_bind_int64(add, 5, (sqlite3_int64)(try ? try->seed : number));
         sqlite3_bind_text(add, 6, sets, -1, SQLITE_STATIC);
         sqlite3_bind_int(add, 7, try == NULL && hash_pair(number, 0) % 4 == 0);

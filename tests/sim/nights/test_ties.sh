@@ -128,5 +128,21 @@ sed -i 's/^time.sleep(start)/for _ in range(10): time.sleep(0.1)/' app.py
 run 1 --set "faults.timed=[$(seq -f '{at: %g50 ms, kind: pause, nodes: n1, for: 250 ms}, ' \
     -s '' 1 4 9){at: 1.66 s, kind: crash, nodes: n1, for: 100 ms}]"
 expect 0 "$seedbed" shrink run --jobs 1
-says '^  To make it fail: at [^;]* power loss of n1 [^;]* between "[^;]*/mark" and "[^;]*"\.$'
+says '^  To make it fail: at [^;]* power loss of n1 [^;]*, after "[^"]*/mark" and before "sync [^"]*/data" ends; un-synced data is lost in [^ ]*/data\.$'
+
+# The calls next to the fault do not matter, only the two renames far from it.
+cat >app.py <<'END'
+import os, time
+if os.path.exists("open"): os.abort()
+open("new", "w").close()
+for step in range(20):
+    time.sleep(0.1)
+    open("noise", "w").close()
+    if step == 4: os.rename("new", "open")
+    if step == 14: os.rename("open", "done")
+time.sleep(99)
+END
+run 1 --set faults.timed.0.kind=kill
+expect 0 "$seedbed" shrink run --jobs 1
+says ' kill of n1 [^,]*, after "rename [^"]*/(new|open)" and before "rename [^"]*/(open|done)"\.$'
 nothing_left

@@ -60,6 +60,13 @@ for known in masked.yaml plain.yaml; do
     "$seedbed" run own.yaml --no-out --known $known >"$folder/stdout" || [ $? = 2 ] || fail "$known accepts nothing"
 done
 expect 1 "$seedbed" run own.yaml --no-out --known masked.yaml --set 'nodes.command=echo bad login root; exit 3'
+cat >guided.yaml <<'END'
+duration: 3 s
+nodes: {count: 1, command: 'sleep 1; echo login $API_TOKEN; sleep 9', variables: {API_TOKEN: zebraPrinted}}
+faults: {random: [{kind: kill, every: 5 s, for: 1 ms}]}
+END
+"$seedbed" sweep guided.yaml --guided --repeat 3 --jobs 1 --out guided --quiet || [ $? = 2 ]
+expect 0 grep -aqF 'print login ***' guided/results.sqlite
 set -- env SEEDBED="$seedbed" FOR=1s REPEAT=1 OPTIONS='--jobs 1' sh "$srcdir/tests/nightly/nightly.sh" own.yaml
 expect 1 "$@"
 says '^shrunk: .*bad login \*\*\*$'

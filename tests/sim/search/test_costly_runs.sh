@@ -29,11 +29,11 @@ run 1 --quiet
 
 # Six runs: the original, no fault, without the idle faults, the kill alone,
 # the one that writes the folder, and the one for the log without faults.
-# Three more tie the fault.
+# Three more tie the fault, and four find the times at which it does harm.
 expect 0 "$seedbed" shrink run --jobs 1
 says '^  faults +4 +1$'
 says '^  at 2 s kill of server for 100 ms$'
-says '^  9 runs in '
+says '^  13 runs in '
 says '^  further attempts are not worth their cost'
 expect 1 "$seedbed" replay run/shrunk
 says '^the same: VIOLATED'

@@ -56,7 +56,7 @@ seq -f '    - {at: %g70 ms, kind: config, nodes: n1, config: {brief: 1}, for: 60
 expect 1 "$seedbed" run force.yaml --out force --quiet
 expect 0 "$seedbed" shrink force
 says '^  faults +22 +2$'
-says '^  To make it fail: .* one node [^;]* \(n1\)[;.]'
+says '^  To make it fail: at [^;]* new settings for n1 \(early=1\)'
 
 # No pause can go unless the others get longer.
 cat >sum.yaml <<'END'
