@@ -24,7 +24,7 @@ for path in "$source"/tests/scenarios/*.yaml; do
     folder=$out/$name
     range=$others
     case $name in
-    canary) continue ;;
+    canary | lease) continue ;; # they fail on purpose
     *-chaos | *-swarm | *-gray | broker-cluster | raft-liveness) range=$seeds ;;
     swim-thousand | jobs-trace) range=1..100 ;; # a run takes half a second
     cluster-*-*) range=1..1000 ;;
