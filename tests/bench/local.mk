@@ -131,6 +131,12 @@ EXTRA_DIST += %D%/overhead/Idle.java %D%/overhead/Work.java
 bench-overhead: seedbed$(EXEEXT)
 	@$(bench_overhead) $(CASES)
 
+# The speed figures of the manual.
+EXTRA_DIST += %D%/seeds.sh
+.PHONY: bench-headline
+bench-headline: seedbed$(EXEEXT)
+	@$(srcdir)/%D%/seeds.sh && $(bench_overhead) redis pgbench jvm gzip fork
+
 EXTRA_PROGRAMS += $(benches)
 CLEANFILES += $(benches)
 
