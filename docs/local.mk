@@ -14,7 +14,8 @@ man_MANS = man/seedbed.1 man/seedbed-node.1 man/seedbed-kv.1 \
 	man/seedbed-scenario.5 man/seedbed-sweep.5 man/seedbed-broker.7 \
 	man/seedbed-output.7 man/seedbed-platform.1 man/seedbed-certificates.1 \
 	man/seedbed-connect.7 man/seedbed-lua.7 man/seedbed-compose.7 \
-	man/seedbed-verdicts.7 man/seedbed-linux.7 man/seedbed-marks.7
+	man/seedbed-verdicts.7 man/seedbed-linux.7 man/seedbed-marks.7 \
+	man/seedbed-test.7
 CLEANFILES += $(man_MANS)
 man/%: %D%/reference/%.md %D%/man_page.sh %D%/man_page.awk
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && \

@@ -17,7 +17,11 @@ function quoted(text) {
 
 !inside && /^<!-- not run: .* -->$/ { skip = 1; next }
 !inside && /^<!-- needs commands -->$/ { skip = unfit = !commands; next }
-!inside && /^<!-- exit status [0-9]+ -->$/ { status = $4; next }
+!inside && /^<!-- exit status [0-9 ]+ -->$/ {
+    status = $4
+    split($0, mark)
+    next
+}
 
 !inside && /^```/ {
     inside = 1
@@ -46,12 +50,23 @@ inside && /^```$/ {
         print (status ? ")" : "}") " >\"$said\" 2>&1"
         print "end_block $? " status + 0
     }
-    inside = skip = status = 0
+    inside = skip = status = prompts = 0
+    split("", mark)
+    next
+}
+
+inside && kind == "console" && !skip && /^\$ / {
+    blocks++
+    print "begin_block " FNR
+    print "set +e; (set -e; " substr($0, 3) "\n) >\"$said\" 2>&1"
+    print "end_block $? " mark[4 + prompts++] + 0
     next
 }
 
 inside && kind == "sh" && ran
-inside && kind == "text" && ran && $0 != "" { print "shows " FNR " " quoted($0) }
+inside && (kind == "text" && ran || prompts) && $0 != "" {
+    print "shows " FNR " " quoted($0)
+}
 
 END {
     if (!refused && (inside || !blocks)) {

@@ -44,17 +44,16 @@ end_page() {
     fi >&3
 }
 
-# Runs the commands of $page in a new folder that looks like a checkout. Its
-# build folder has only the programs that the page's reader has built.
+# Runs the commands of $page in an empty folder. PATH begins with a build folder
+# that has only the programs that the page's reader has built.
 run_page() {
-    local top=$folder/${page##*/} program start=build
+    local top=$folder/${page//\//-} program
 
-    mkdir -p "$top/build"
+    mkdir -p "$top/build" "$top/work"
     ln -s "$srcdir/tests" "$top/tests"
     cp "$seedbed" "$top/build"
     [ "$commands" = 0 ] || cp "$build/seedbed-linux" "$top/build"
     case $page in
-    README.md | docs/tutorial.md) start=. ;;
     docs/broker.md | docs/live.md)
         for program in node kv pub sub; do
             ln -s "$build/seedbed-$program" "$top/build"
@@ -67,12 +66,13 @@ run_page() {
         sed -i 's/--seeds 1\.\.50 /--seeds 1..1 /' "$top/script"
     # Only TEST_FULL=1 lets the long searches finish, and compares their output.
     [ "${TEST_FULL:-}" = 1 ] ||
-        sed -i -E -e '/^\.\/seedbed (shrink|why) /,/^begin_block/{/^shows /d}' \
-            -e 's/^\.\/seedbed shrink .*/briefly & --jobs 1/' \
+        sed -i -E -e '/^seedbed (shrink|why) /,/^begin_block/{/^shows /d}' \
+            -e 's/^seedbed shrink .*/briefly & --jobs 1/' \
             -e 's/--futures 20 /--futures 2 /' "$top/script"
     (
         trap end_page EXIT
-        cd "$top/$start"
+        PATH=$top/build:$PATH
+        cd "$top/work"
         . "$top/script"
     ) </dev/null 3>&2
 }
@@ -87,7 +87,7 @@ if [ $# = 0 ]; then
     set -- docs/{design-reviews,membership,scheduler,maelstrom,own-cluster}.md
 fi
 for page in "$@"; do
-    case $commands,${page#docs/} in
+    case $commands,${page##*/} in
     0,own-server.md | 0,sweeps.md | 0,debugging.md | 0,snapshots.md | 0,maelstrom.md) ;;
     *,own-cluster.md) [ $commands = 0 ] || ! available etcd || run_page ;;
     *) run_page ;;

@@ -10,5 +10,8 @@ set -eu
 # This also covers the examples that are not run.
 ! grep -rE '(listen\.(clients|peers)|peer\.[0-9]+) *= *"?tcp:[0-9[]' "$srcdir/README.md" \
     "$srcdir/docs" "$srcdir/nodes/live/node_main.c" || fail "an example is unsafe"
-"$srcdir/tests/docs/test_docs.sh" README.md docs/{tutorial,scripts,own-server}.md \
+! grep -rE '(\.|build)/seedbed[a-z-]* ' "$srcdir/README.md" "$srcdir/docs" --include='*.md' ||
+    fail "write commands without a folder, as in 'seedbed run'"
+"$srcdir/tests/docs/test_docs.sh" README.md docs/{concepts,scenario,replay,test-plans}.md \
+    docs/{tutorial,scripts,own-server}.md \
     docs/{raft,broker,platform,live,sweeps,debugging,snapshots}.md
