@@ -6,7 +6,7 @@ EXTRA_DIST += %D%
 
 # Headers and man pages point to these. The pages link to the .proto files.
 nobase_doc_DATA = $(wildcard $(addprefix $(srcdir)/,%D%/*.md \
-	%D%/reference/*.md %D%/pictures/* proto/*.proto))
+	%D%/*/*.md %D%/pictures/* proto/*.proto))
 
 man_MANS = man/seedbed.1 man/seedbed-node.1 man/seedbed-kv.1 \
 	man/seedbed-call.1 man/seedbed-cluster.1 man/seedbed-pub.1 man/seedbed-sub.1 \

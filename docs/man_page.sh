@@ -15,7 +15,7 @@ name=$(basename "$1" .md)
 markdown=$(sed -E '
     1d
     s/^  ```[a-z]+$/&\n  IN-LIST-ITEM/
-    s,\[([^]]*)\]\(\.\./([a-z-]+\.md)[^)]*\),"\1": `docs/\2` in the sources\, or `/usr/share/doc/seedbed/docs/\2` from the package seedbed-doc,g
+    s,\[([^]]*)\]\(\.\./([A-Za-z/-]+\.md)[^)]*\),"\1": `docs/\2` in the sources\, or `/usr/share/doc/seedbed/docs/\2` from the package seedbed-doc,g
     ' "$1")
 
 roff=$(printf '%s\n' "$markdown" | "${LOWDOWN:-lowdown}" -tman \

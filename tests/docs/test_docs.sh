@@ -54,7 +54,7 @@ run_page() {
     cp "$seedbed" "$top/build"
     [ "$commands" = 0 ] || cp "$build/seedbed-linux" "$top/build"
     case $page in
-    docs/broker.md | docs/live.md)
+    docs/simulate/broker.md | docs/simulate/live.md)
         for program in node kv pub sub; do
             ln -s "$build/seedbed-$program" "$top/build"
         done
@@ -62,7 +62,7 @@ run_page() {
     esac
     awk -v commands="$commands" -f "$here/page_script.awk" "$srcdir/$page" >"$top/script"
     # One seed for each variant shows that the long sweeps work.
-    [ "$page" != docs/design-reviews.md ] ||
+    [ "$page" != docs/simulate/design-reviews.md ] ||
         sed -i 's/--seeds 1\.\.50 /--seeds 1..1 /' "$top/script"
     # Only TEST_FULL=1 lets the long searches finish, and compares their output.
     [ "${TEST_FULL:-}" = 1 ] ||
@@ -84,7 +84,8 @@ fi
 
 # test_tutorials.sh has the other pages.
 if [ $# = 0 ]; then
-    set -- docs/{design-reviews,membership,scheduler,maelstrom,own-cluster}.md
+    set -- docs/simulate/{design-reviews,membership,scheduler}.md \
+        docs/test/{maelstrom,own-cluster}.md
 fi
 for page in "$@"; do
     case $commands,${page##*/} in

@@ -12,6 +12,6 @@ set -eu
     "$srcdir/docs" "$srcdir/nodes/live/node_main.c" || fail "an example is unsafe"
 ! grep -rE '(\.|build)/seedbed[a-z-]* ' "$srcdir/README.md" "$srcdir/docs" --include='*.md' ||
     fail "write commands without a folder, as in 'seedbed run'"
-"$srcdir/tests/docs/test_docs.sh" README.md docs/{concepts,scenario,replay,test-plans}.md \
-    docs/{tutorial,scripts,own-server}.md \
-    docs/{raft,broker,platform,live,sweeps,debugging,snapshots}.md
+"$srcdir/tests/docs/test_docs.sh" README.md docs/{start/tutorial,concepts/README}.md \
+    docs/simulate/{scenario,replay,test-plans,scripts,raft,broker,platform,live}.md \
+    docs/test/{own-server,sweeps,debugging,snapshots}.md
