@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: Apache-2.0
--- Settings of luacheck for Seedbed's scripts (docs/scripts.md). Copy this file to
+-- Settings of luacheck for Seedbed's scripts (docs/simulate/scripts.md). Copy this file to
 -- the folder of your scripts, or name it with --config.
 std = "lua54"
 

@@ -120,7 +120,7 @@
  * -------------
  * Any Raft can state these facts, also a library that you wrap in a node
  * program. The simulator then checks Raft's invariants, whatever the messages
- * and files look like. docs/own-program.md has an example.
+ * and files look like. docs/simulate/own-program.md has an example.
  *
  *     fact            when to state it                   values
  *     RAFT_ROLE       at the start, and whenever a       role, term, leader, as

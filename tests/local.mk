@@ -148,7 +148,7 @@ installcheck-local: %D%/sim/carriers/test_cluster_process %D%/sim/carriers/bad_n
 	%D%/nodes/live/test_live_replay
 	srcdir=$(srcdir) SEEDBED_NODE=$(DESTDIR)$(bindir)/seedbed-node \
 	  %D%/nodes/live/test_live_replay
-	cd $(DESTDIR)$(docdir) && ls docs/services.md docs/pictures/demo.svg \
+	cd $(DESTDIR)$(docdir) && ls docs/simulate/services.md docs/pictures/demo.svg \
 	  docs/reference/seedbed.1.md proto/experiments.proto
 	rm -rf installed
 	cp -r $(DESTDIR)$(exampledir) installed

@@ -30,4 +30,4 @@ jobs:
           name=seedbed-${GITHUB_REF_NAME#v}-x86_64
           tar -xf "build-full/$name.tar.gz" -C "$RUNNER_TEMP"
           tests/golden/run_once.sh "$RUNNER_TEMP/$name/bin/seedbed"
-          gh release create "$GITHUB_REF_NAME" "build-full/$name.tar.gz" --notes "See docs/install.md to install it, and docs/upgrading.md to upgrade."
+          gh release create "$GITHUB_REF_NAME" "build-full/$name.tar.gz" --notes "See docs/start/install.md to install it, and docs/upgrading.md to upgrade."

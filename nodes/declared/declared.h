@@ -2,7 +2,7 @@
 /* A declared service: a .proto file, tables, and one function for each
  * operation. The layer does the rest: Raft, sessions, snapshots, forwarding,
  * JSON, and calls from scripts. nodes/examples/bank is a complete example, and
- * docs/services.md explains it.
+ * docs/simulate/services.md explains it.
  *
  * THE .proto FILE (proto3) has the rows as messages, and these three:
  *

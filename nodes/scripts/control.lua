@@ -1,6 +1,6 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- The functions of scripts for tasks, time, faults, facts and metrics, and the
--- tables that describe the node. docs/scripts.md is their manual.
+-- tables that describe the node. docs/simulate/scripts.md is their manual.
 local core = require "seedbed.core"
 local json = require "json"
 

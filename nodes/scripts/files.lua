@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: Apache-2.0
--- The disk of a node that is a script. docs/scripts.md is its manual.
+-- The disk of a node that is a script. docs/simulate/scripts.md is its manual.
 local core = require "seedbed.core"
 local json = require "json"
 

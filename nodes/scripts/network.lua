@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: Apache-2.0
--- Datagrams and streams for scripts. docs/scripts.md is their manual.
+-- Datagrams and streams for scripts. docs/simulate/scripts.md is their manual.
 local core = require "seedbed.core"
 local json = require "json"
 

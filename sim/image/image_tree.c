@@ -158,7 +158,8 @@ apply_entry(Tree *tree, const char *path, Node *facts)
 
     if (!has_room(tree, folder, name) ||
         (name[0] == '\0' && !S_ISDIR(facts->mode))) {
-        return "has no folder, or exceeds a limit (see docs/limits.md)";
+        return "has no folder, or exceeds a limit (see "
+               "docs/concepts/limits.md)";
     }
     if (facts->mode == 0) {
         node = find_folder(tree, facts->target, WALK_FOLLOW, &other);

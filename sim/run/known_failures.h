@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The file in which a user accepts kinds of failure: docs/known-failures.md. To
+/* The file of accepted kinds of failure: docs/test/known-failures.md. To
  * use it in a verb, set RunOptions.known and read RunResult.known. */
 #ifndef SEEDBED_KNOWN_FAILURES_H
 #define SEEDBED_KNOWN_FAILURES_H

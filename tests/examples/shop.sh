@@ -16,7 +16,7 @@ npm install --silent --ignore-scripts
 # exit code, seeds: runs the job's line. The number of seeds replaces its time
 # limit, so that the result does not depend on the machine.
 job() {
-    line=$(sed -n "s/^ *- \(seedbed test .*\)--for 10m/\1--for 5h --repeat $2/p" "$srcdir/docs/ci.md")
+    line=$(sed -n "s/^ *- \(seedbed test .*\)--for 10m/\1--for 5h --repeat $2/p" "$srcdir/docs/test/ci.md")
     rm -rf out
     expect "$1" env PATH="$build:$PATH" CI_COMMIT_SHA=0123456789abcdef0123456789abcdef01234567 sh -c "$line"
     cat "$folder/stdout"

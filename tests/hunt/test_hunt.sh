@@ -41,8 +41,8 @@ show 1 lost false 'FAILS$'
 # The page's figures are those of the table.
 grep '^| \[' "$srcdir/tests/hunt/newest/confirm/README.md" >"$folder/others"
 for file in "$srcdir"/tests/hunt/findings/*.yaml; do
-    grep -q "findings/${file##*/}" "$srcdir/docs/findings.md" || fail "no text for $file"
+    grep -q "findings/${file##*/}" "$srcdir/docs/evidence/findings.md" || fail "no text for $file"
     sed -i "/($(basename "$file" .yaml).py)/d" "$folder/others"
 done
 grep -q "Of the other $(wc -l <"$folder/others"), $(grep -c '| no fault:' "$folder/others") need no fault" \
-    "$srcdir/docs/findings.md" || fail "docs/findings.md has other figures than the table"
+    "$srcdir/docs/evidence/findings.md" || fail "docs/evidence/findings.md has other figures than the table"

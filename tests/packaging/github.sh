@@ -25,7 +25,7 @@ if command -v actionlint >/dev/null; then
     cp "$srcdir"/.github/workflows/* .github/workflows
     "$steps" workflow action.yml >.github/workflows/steps.yml
     sed -n '/^on: {pull_request/,/^```/{/^```/d; s,OWNER/seedbed@v'"$version"',./,; p}' \
-        "$srcdir"/docs/*.md >.github/workflows/manual.yml
+        "$srcdir"/docs/test/ci.md >.github/workflows/manual.yml
     grep -q 'uses: \./' .github/workflows/manual.yml || fail "the manual does not use v$version"
     actionlint
 else

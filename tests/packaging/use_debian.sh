@@ -70,7 +70,7 @@ if [ "$(uname -m)" = x86_64 ]; then
     chmod +x /usr/sbin/policy-rc.d
     add redis-server
     sed -n '/^cat >redis.yaml/,/^```/{/^```/d; s,^\./seedbed,seedbed,; p}' \
-        /usr/share/doc/seedbed/docs/own-server.md >redis.sh
+        /usr/share/doc/seedbed/docs/test/own-server.md >redis.sh
     as_user <<'END'
 sh redis.sh >said && exit 1
 cat said

@@ -22,7 +22,7 @@ for library in "$moved"/lib/seedbed/*; do
     licence=$(awk -v file="${library##*/}" '$1 == file { print $2 }' "$moved/licenses/README")
     grep -qi copyright "$moved/licenses/$licence" || fail "$library has no licence"
 done
-expect 0 ls "$moved/share/doc/seedbed/docs/install.md" "$moved/share/man/man1/seedbed.1"
+expect 0 ls "$moved/share/doc/seedbed/docs/start/install.md" "$moved/share/man/man1/seedbed.1"
 cp "$moved/bin/seedbed" alone
 expect 255 ./alone --version
 grep -q 'keep the program in its unpacked folder' stderr || fail "a copy gives no advice"

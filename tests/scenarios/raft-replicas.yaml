@@ -1,4 +1,4 @@
-# Compares numbers of replicas and their regions: see docs/design-reviews.md.
+# Compares numbers of replicas and their regions: see docs/simulate/design-reviews.md.
 # The writers wait for their answers, so they find the cluster's capacity.
 
 title: Raft nodes in zones, with uplinks of 10 Mbit/s

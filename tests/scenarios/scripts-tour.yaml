@@ -1,4 +1,4 @@
-# Scripts as a test, as a load and as a node beside Raft (docs/scripts.md). The
+# Scripts as a test, as a load and as a node beside Raft (docs/simulate/scripts.md). The
 # test sends what Lua computes, so the digest shows if a machine or a compiler
 # computes something else.
 

@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# sbatch on a real Slurm, and the examples of docs/nightly.md. Runs
+# sbatch on a real Slurm, and the examples of docs/simulate/nightly.md. Runs
 # in cluster.sh.
 # shellcheck disable=SC2154  # $seedbed and others come from command.sh
 set -eu
@@ -59,7 +59,7 @@ job_has() {
 example() {
     awk -v want="$1" '/^## / { on = /Many machines/ }
         /^```$/ { inside = 0 } inside && count == want
-        on && /^```./ { inside = 1; count++ }' "$srcdir/docs/nightly.md" |
+        on && /^```./ { inside = 1; count++ }' "$srcdir/docs/simulate/nightly.md" |
         sed 's/--for [0-9]*h/--for 1s/'
 }
 

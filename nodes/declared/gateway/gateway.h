@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* HTTP and WebSocket for all services of a node. docs/platform.md is the
+/* HTTP and WebSocket for declared services. docs/simulate/platform.md is the
  * manual. Other folders use only gateway_of_platform and gateway_keys(). */
 #ifndef SEEDBED_GATEWAY_H
 #define SEEDBED_GATEWAY_H

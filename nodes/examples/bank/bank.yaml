@@ -1,4 +1,4 @@
-# docs/services.md says how to build bank.so.
+# docs/simulate/services.md says how to build bank.so.
 
 title: A bank under crashes, partitions and pauses
 duration: "20 s"

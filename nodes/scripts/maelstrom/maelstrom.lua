@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: Apache-2.0
--- Runs a workload of Maelstrom. docs/maelstrom.md is the manual.
+-- Runs a workload of Maelstrom. docs/test/maelstrom.md is the manual.
 --
 -- A workload is a function that takes the options, and returns a table with:
 --   operate(client)   makes one operation

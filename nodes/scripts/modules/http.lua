@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: Apache-2.0
--- A client for HTTP/1.1 (RFC 9112). docs/scripts.md is its manual.
+-- A client for HTTP/1.1 (RFC 9112). docs/simulate/scripts.md is its manual.
 local core = require "seedbed.core"
 local json = require "json"
 local parse_headers = require "seedbed.headers"

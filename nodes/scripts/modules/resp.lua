@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: Apache-2.0
--- A client for RESP 2, the protocol of Redis. docs/scripts.md is its manual.
+-- A client for RESP 2, the protocol of Redis. docs/simulate/scripts.md is its manual.
 local core = require "seedbed.core"
 local json = require "json"
 

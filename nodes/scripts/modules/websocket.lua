@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: Apache-2.0
--- A client for WebSocket (RFC 6455). docs/scripts.md is its manual.
+-- A client for WebSocket (RFC 6455). docs/simulate/scripts.md is its manual.
 local core = require "seedbed.core"
 local http = require "http"
 local json = require "json"

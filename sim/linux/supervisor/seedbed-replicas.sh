@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Runs a command for each node, until all print the same rows. docs/workloads.md describes it.
+# Runs a command for each node, until all print the same rows. docs/test/workloads.md describes it.
 # A summary shows the last eight lines, and the last one names the kind of failure.
 quit() { echo "seedbed-replicas: $2" >&2 && exit "$1"; }
 template=$1 patience=${PATIENCE:-20}

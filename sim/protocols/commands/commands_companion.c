@@ -184,12 +184,13 @@ static const CompanionCheck check_names[] = {
      MANUAL},
     {"node-exit", "the command of a node does not end with an error", MANUAL},
     {"client-exit", "the command of a client ends with status 0", MANUAL},
-    {PROPERTIES_TEST, "no test that a client runs fails", "docs/sweeps.md"},
+    {PROPERTIES_TEST, "no test that a client runs fails",
+     "docs/test/sweeps.md"},
     {PROPERTIES_CHECK, "no assertion for Antithesis is broken",
-     "docs/antithesis.md"},
+     "docs/test/antithesis.md"},
     {"maelstrom-protocol",
      "a Maelstrom node answers init, and prints only messages",
-     "docs/maelstrom.md"},
+     "docs/test/maelstrom.md"},
     {0}};
 
 /* It is only listed: such clients get a carrier in place of a program. */

@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: Apache-2.0
--- The functions of the script under `expect`. docs/scripts.md is their manual.
+-- The functions of the script under `expect`. docs/simulate/scripts.md is their manual.
 -- Returns those that script_observer.c calls.
 local core = ...
 local json = require "json"

@@ -94,10 +94,11 @@ static const CheckGroup group = {.families = families};
 
 static const CompanionCheck check_names[] = {
     {"script-error", "a script catches every error that it raises",
-     "docs/scripts.md"},
-    {"observer", "what the script under expect demands", "docs/scripts.md"},
+     "docs/simulate/scripts.md"},
+    {"observer", "what the script under expect demands",
+     "docs/simulate/scripts.md"},
     {"workload", "what a built-in workload demands of the answers",
-     "docs/maelstrom.md"},
+     "docs/test/maelstrom.md"},
     {0}};
 
 static const CompanionClient clients[] = {{.name = SCENARIO_SCRIPT_PROGRAM,

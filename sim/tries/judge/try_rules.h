@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The judge: a pure function from the observations of a try to all of its
- * symptoms. docs/test.md has the rules. */
+ * symptoms. docs/reference/seedbed-test.7.md has the rules. */
 #ifndef SEEDBED_TRY_RULES_H
 #define SEEDBED_TRY_RULES_H
 

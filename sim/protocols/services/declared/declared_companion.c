@@ -177,7 +177,7 @@ static const CompanionProbe probes[] = {
 static const CheckFamily *const families[] = {&call_checks_family, NULL};
 static const CheckGroup group = {.families = families};
 
-#define MANUAL "docs/services.md"
+#define MANUAL "docs/simulate/services.md"
 
 static const CompanionCheck check_names[] = {
     {"invariant",
