@@ -146,8 +146,8 @@ make_aimed(void *aims, unsigned index)
     return trials_one_settle(g_steal_pointer(&trial));
 }
 
-/* Faults that the failure's own reports point to come first, then the latest, and mere delays
- * last. The suspect number k gets one turn in k * k. */
+/* Faults that the failure's own reports point to come first, then the latest,
+ * and mere delays last. The suspect number k gets one turn in k * k. */
 void
 shrink_aim(Shrink *shrink, unsigned tries)
 {

@@ -451,7 +451,8 @@ rename_hosts(char **text, const Scenario *scenario, const NodeGroup *group,
     unsigned gone = group->count - count;
     unsigned cluster =
         scenario->cluster_count - (group->clients || group->outside ? 0 : gone);
-    GString *out;
+    g_autoptr(GString) out = NULL;
+    g_autoptr(GRegex) twice = NULL;
 
     if (*text == NULL) {
         return;
@@ -480,8 +481,10 @@ rename_hosts(char **text, const Scenario *scenario, const NodeGroup *group,
         }
         g_string_append(out, word);
     }
+    /* A list may now name a node twice. */
+    twice = g_regex_new("(?<=[[ ])(n\\d+), (?=([^][]* )?\\1[],])", 0, 0, NULL);
     g_free(*text);
-    *text = g_string_free(out, FALSE);
+    *text = g_regex_replace_literal(twice, out->str, -1, 0, "", 0, NULL);
 }
 
 static bool

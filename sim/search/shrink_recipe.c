@@ -7,7 +7,7 @@
 #include "sim/search/shrink_private.h"
 #include "sim/search/shrink_removal.h"
 
-#define COST_MAX  (4 * SIM_S) /* of a run; beyond it, the plan must do */
+#define COST_MAX  (4 * SIM_S) /* of a run in which the fault is moved */
 #define REACH_MAX 64          /* moments by which the fault is moved */
 
 /* The search for the times at which the last fault causes the failure. */
@@ -127,7 +127,7 @@ put_edge(GString *out, const char *word, const WorldPlace *edge,
     }
 }
 
-/* The fault in @line stays behind the earlier ones, which strike until @from. */
+/* The fault in @line stays behind the one before it, which strikes at @from. */
 static void
 put_window(GString *out, Shrink *shrink, unsigned line,
            const WorldStrike *strike, SimTime from)
@@ -212,7 +212,7 @@ shrink_recipe(Shrink *shrink)
     shrink->config.progress = NULL;
     shrink->config.wall_limit_ns = shrink->config.cpu_limit_ns = 0;
     shrink->trials = trials_new(&shrink->config);
-    if (shrink->answer.cost_ns <= COST_MAX && plan_fault_count(plan) > 0 &&
+    if (plan_fault_count(plan) > 0 &&
         shrink->result->after.faults <= SHRINK_GOAL_FAULTS) {
         places = shrink_survey(shrink, shrink->best);
     }
@@ -229,7 +229,8 @@ shrink_recipe(Shrink *shrink)
         joint = "; then ";
         put_fault(out, shrink, *fault, strike);
         if (++told == plan_fault_count(plan) && strike != NULL &&
-            shrink->answer.cost_ns > 0 && !plan_point(fault)) {
+            shrink->answer.cost_ns > 0 && shrink->answer.cost_ns <= COST_MAX &&
+            !plan_point(fault)) {
             put_window(out, shrink, i, strike, from);
         }
         from = strike != NULL ? strike->at : fault->at;

@@ -170,7 +170,10 @@ START_TEST(test_renamed)
     Scenario *scenario = load();
     GArray *knobs = shrink_knob_list(scenario, SHRINK_KNOBS_NODES);
 
+    g_free(scenario->timed->faults[3].nodes);
+    scenario->timed->faults[3].nodes = g_strdup("[n1, n3, n4]");
     shrink_knob_set(scenario, &g_array_index(knobs, ShrinkKnob, 0), 3);
+    ck_assert_str_eq(scenario->timed->faults[3].nodes, "[n3, n1]");
     ck_assert_str_eq(scenario->timed->faults[0].nodes, "n2");
     ck_assert_str_eq(scenario->timed->faults[1].groups, "[n1, n2]");
     ck_assert_str_eq(scenario->timed->faults[2].nodes, "[n1, leader]");
