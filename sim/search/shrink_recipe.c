@@ -7,16 +7,17 @@
 #include "sim/search/shrink_private.h"
 #include "sim/search/shrink_removal.h"
 
-#define COST_MAX  (4 * SIM_S) /* of a run in which the fault is moved */
-#define REACH_MAX 64          /* moments by which the fault is moved */
+#define COST_MAX  (4 * SIM_S)  /* the fault of a costlier run is not moved */
+#define REACH_MAX 64           /* moments by which the fault is moved */
+#define SLACK     (10 * SIM_S) /* the window may end after the shrunk run */
 
 /* The search for the times at which the last fault causes the failure. */
 typedef struct Window {
     Shrink *shrink;
     unsigned line; /* the index of that fault in the plan */
     SimTime at;    /* its next time; SIM_NEVER: it is left out */
-    /* Of WorldPlace: one for each time at which a target does something in the
-     * run without the fault. Gap i lies before moment i. */
+    /* One WorldPlace for each time at which a target does something in the run
+     * without the fault. Gap i lies before moment i. */
     GPtrArray *moments;
 } Window;
 
@@ -30,8 +31,20 @@ make_moved(void *user, G_GNUC_UNUSED unsigned index)
 
     plan->faults[window->line].at = window->at;
     keep[window->line] = window->at != SIM_NEVER;
+    trial->scenario->duration =
+        MIN(trial->scenario->duration + SLACK, window->shrink->duration);
     shrink_keep_lines(trial->scenario, keep);
     return trials_one_settle(trial);
+}
+
+static bool
+fails_at(Window *window, SimTime at)
+{
+    TrialAnswer answer = {0};
+
+    window->at = at;
+    (void)trials_all(window->shrink->trials, 1, make_moved, window, &answer);
+    return answer.alike;
 }
 
 /* Of the places at one time, the one with the most weight names the moment. */
@@ -71,43 +84,45 @@ moments_of(const WorldPlaces *places, uint64_t targets, SimTime from)
 }
 
 /* Moves the fault from @gap in the direction of @step. Returns the moment
- * behind which the run no longer fails alike, or NULL if none is near. */
+ * beyond which the run no longer fails alike, or NULL if none is near. */
 static const WorldPlace *
 edge_of(Window *window, int gap, int step)
 {
     const WorldPlace **moments = (const WorldPlace **)window->moments->pdata;
     int reach =
         MIN(step < 0 ? gap : (int)window->moments->len - gap, REACH_MAX);
-    int fails = 0, passes = 0;
+    int inside = 0, outside = 0; /* distances from @gap */
 
     g_assert(ABS(step) == 1 && reach >= 0);
-    while (passes > 0 ? fails + 1 < passes : fails < reach) {
-        int far = passes > 0 ? (fails + passes) / 2 : MIN(2 * fails + 1, reach);
+    while (outside > 0 ? inside + 1 < outside : inside < reach) {
+        int far =
+            outside > 0 ? (inside + outside) / 2 : MIN(2 * inside + 1, reach);
         int to = gap + step * far;
-        TrialAnswer answer = {0};
+        SimTime at = to > 0 ? moments[to - 1]->at + 1 : moments[0]->at - 1;
 
-        window->at = to > 0 ? moments[to - 1]->at + 1 : moments[0]->at - 1;
-        (void)trials_all(window->shrink->trials, 1, make_moved, window,
-                         &answer);
-        *(answer.alike ? &fails : &passes) = far;
+        *(fails_at(window, at) ? &inside : &outside) = far;
     }
-    return passes > 0 ? moments[step < 0 ? gap - passes : gap + fails] : NULL;
+    return outside > 0 ? moments[step < 0 ? gap - outside : gap + inside]
+                       : NULL;
 }
 
-/* Returns the latest request to a target of @strike, unless a response has
- * come since. */
+/* Returns the request that the targets of @strike serve, if it is the only one
+ * since their last response. */
 static const WorldPlace *
 request_at(const WorldPlaces *places, const WorldStrike *strike)
 {
-    for (unsigned i = places->count; i-- > 0;) {
-        const WorldPlace *place = &places->items[i];
+    const WorldPlace *last = NULL;
+    unsigned open = 0;
 
-        if (place->at < strike->at && place->peer != 0 &&
-            (strike->targets >> place->peer % 64 & 1)) {
-            return place->before ? place : NULL;
+    for (const WorldPlace *place = places->items;
+         place < places->items + places->count && place->at < strike->at;
+         place++) {
+        if (place->peer != 0 && (strike->targets >> place->peer % 64 & 1)) {
+            open = place->before ? open + 1 : 0;
+            last = place;
         }
     }
-    return NULL;
+    return open == 1 ? last : NULL;
 }
 
 static void
@@ -127,16 +142,44 @@ put_edge(GString *out, const char *word, const WorldPlace *edge,
     }
 }
 
-/* The fault in @line stays behind the one before it, which strikes at @from. */
+/* The edges may be chance, so times beyond them are tried too. Without edges,
+ * this tells how much the time @at matters. */
+static void
+put_others(GString *out, Window *window, const WorldPlace *first,
+           const WorldPlace *last, SimTime at)
+{
+    static const SimTime shifts[] = {23 * SIM_MS, 170 * SIM_MS, 610 * SIM_MS};
+    SimTime begin = first ? first->at : at, end = last ? last->at : at;
+    unsigned tried = 0, failed = 0;
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(shifts); i++) {
+        if ((first || !last) && begin >= shifts[i]) {
+            tried++;
+            failed += fails_at(window, begin - shifts[i]);
+        }
+        if (last || !first) {
+            tried++;
+            failed += fails_at(window, end + shifts[i]);
+        }
+    }
+    if (failed > 0 || (!first && !last)) {
+        g_string_append_printf(out, " (%u of %u other times also fail)", failed,
+                               tried);
+    }
+}
+
+/* The window of the fault in @line begins at @from or later. */
 static void
 put_window(GString *out, Shrink *shrink, unsigned line,
            const WorldStrike *strike, SimTime from)
 {
+    const Scenario *scenario = shrink->best->scenario;
     Window window = {shrink, line, .at = SIM_NEVER};
     g_autoptr(Trial) without = make_moved(&window, 0);
     g_autofree WorldPlaces *places = NULL;
     g_autoptr(GPtrArray) moments = NULL;
     const WorldPlace *first, *last;
+    size_t length = out->len;
     unsigned gap = 0;
 
     if (without == NULL) {
@@ -150,24 +193,40 @@ put_window(GString *out, Shrink *shrink, unsigned line,
     }
     first = edge_of(&window, (int)gap, -1);
     last = edge_of(&window, (int)gap, 1);
-    if (trials_over(shrink->trials) || moments->len == 0) {
-        return;
-    }
     if (first && last && !first->peer && !last->peer) {
-        put_edge(out, ", during", request_at(places, strike), strike,
-                 without->scenario);
+        put_edge(out, ", during", request_at(places, strike), strike, scenario);
     }
-    put_edge(out, ", after", first, strike, without->scenario);
-    put_edge(out, first ? " and before" : ", before", last, strike,
-             without->scenario);
-    if (last != NULL && g_str_has_prefix(last->point, "sync ")) {
-        g_string_append(out, " ends");
+    put_edge(out, ", after", first, strike, scenario);
+    if (last != NULL) {
+        bool again =
+            first && !last->peer && g_str_equal(first->point, last->point);
+
+        g_string_append(out, first ? " and" : ",");
+        put_edge(out, again ? " before the next" : " before", last, strike,
+                 scenario);
+        g_string_append(out,
+                        g_str_has_prefix(last->point, "sync ") ? " ends" : "");
     }
-    if (first && last && first->before == last->before &&
-        g_str_equal(first->point, last->point)) {
-        g_string_append(out, " again");
+    put_others(out, &window, first, last, strike->at);
+    if (trials_over(shrink->trials)) {
+        g_string_truncate(out, length);
     }
-    g_string_append(out, first || last ? "" : " (nearby times fail too)");
+}
+
+/* Appends the links whose flaws the search could not remove. */
+static void
+put_links(GString *out, const Scenario *scenario)
+{
+    for (unsigned i = 0; i <= scenario->rule_count; i++) {
+        g_autofree char *words = netem_text(
+            i == 0 ? &scenario->links : &scenario->rules[i - 1].netem);
+
+        if (g_regex_match_simple("loss|duplicate|corrupt|reorder", words ?: "",
+                                 0, 0)) {
+            g_string_append_printf(out, "; links have \"%s\"", words);
+            return;
+        }
+    }
 }
 
 /* Appends @fault with the nodes that it hit. @strike may be NULL. */
@@ -204,12 +263,12 @@ shrink_recipe(Shrink *shrink)
     uint64_t limit = shrink->options->limit_ns, used = trials_wall_ns(search);
     GString *out = g_string_new("To make it fail: ");
     g_autofree WorldPlaces *places = NULL;
-    g_autofree char *loss = story_loss(shrink->result->run.story);
     SimTime from = 0;
 
     /* One run is made even if the search has used all of its time. */
     shrink->config.fits = NULL;
     shrink->config.progress = NULL;
+    shrink->config.event_limit = 0;
     shrink->config.wall_limit_ns = shrink->config.cpu_limit_ns = 0;
     shrink->trials = trials_new(&shrink->config);
     if (plan_fault_count(plan) > 0 &&
@@ -229,7 +288,7 @@ shrink_recipe(Shrink *shrink)
         joint = "; then ";
         put_fault(out, shrink, *fault, strike);
         if (++told == plan_fault_count(plan) && strike != NULL &&
-            shrink->answer.cost_ns > 0 && shrink->answer.cost_ns <= COST_MAX &&
+            strike->at > 0 && shrink->answer.cost_ns <= COST_MAX &&
             !plan_point(fault)) {
             put_window(out, shrink, i, strike, from);
         }
@@ -240,10 +299,11 @@ shrink_recipe(Shrink *shrink)
     trials_free(shrink->trials);
     shrink->trials = search;
     shrink->config = usual;
-    g_string_append_printf(
-        out, "%s%s%s%s%s", *joint ? "" : "run it without faults",
-        loss ? "; un-synced data is lost in " : "", loss ?: "",
-        *cause ? "; cause of the stall: " : "", cause);
-    g_string_append(out, g_str_has_suffix(out->str, ".") ? "" : ".");
+    g_string_append(out, *joint ? "" : "run it without faults");
+    if (!shrink->result->too_costly && !trials_over(search)) {
+        put_links(out, shrink->best->scenario);
+    }
+    g_string_append_printf(out, "%s%s.", *cause ? "; cause of the stall: " : "",
+                           cause);
     return g_string_free(out, FALSE);
 }

@@ -115,7 +115,8 @@ shrink_search_faults(Shrink *shrink)
         (void)step_idle(shrink);
         (void)step_alone(shrink);
         shrink_focus(shrink, 0);
-        /* Parts soon find a common failure, and only aiming a rare one. */
+        /* Random parts of the plan soon repeat a common failure. A rare one
+         * needs an aimed fault, so both take turns. */
         for (unsigned tries = LINUX_FIRST; tries <= LINUX_MAX; tries *= 4) {
             unsigned most = (unsigned)MIN(
                 tries,

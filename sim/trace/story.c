@@ -21,7 +21,6 @@
 
 /* So that STORY_LINES lines fit, each with its time. */
 #define LINE_MAX_BYTES 134
-#define LOSS_HIT       "; this hit "
 #define STATEMENTS_TOLD                                                        \
     (STATEMENT_BIT(STATEMENT_ROLE) | STATEMENT_BIT(STATEMENT_REFUSED))
 
@@ -203,7 +202,7 @@ on_fact(Story *story, const Fact *fact)
              "node %u%s lost %" PRIu64 " un-synced bytes and %" PRIu64
              " files with its power%s%s%s",
              fact->node, member, fact->size, fact->value, named ?: "",
-             fact->file != NULL ? LOSS_HIT : "", fact->file ?: "");
+             fact->file != NULL ? "; this hit " : "", fact->file ?: "");
         break;
     case FACT_DAMAGE:
         tell(story, story->now,
@@ -389,12 +388,10 @@ add_line(Story *story, SimTime at, const char *text)
 static Line
 line_new(SimTime at, const char *sign, const char *text)
 {
-    bool cut = strlen(text) > LINE_MAX_BYTES;
-
     return (Line){.at = at,
-                  .text = g_strdup_printf(
-                      "%s %9.3f s  %.*s%s\n", sign, (double)at / 1e9,
-                      LINE_MAX_BYTES - 3 * cut, text, cut ? "..." : "")};
+                  .text =
+                      g_strdup_printf("%s %9.3f s  %.*s\n", sign,
+                                      (double)at / 1e9, LINE_MAX_BYTES, text)};
 }
 
 /* Sets the kind of the newest line. */
@@ -596,18 +593,6 @@ story_new(unsigned node_count, bool aloud)
     story->roles = g_new0(uint64_t, node_count + 1);
     story->refused = g_new0(uint64_t, node_count + 1);
     return story;
-}
-
-char *
-story_loss(const char *text)
-{
-    const char *files = strstr(text, LOSS_HIT);
-
-    if (files == NULL) {
-        return NULL;
-    }
-    files += strlen(LOSS_HIT);
-    return g_strndup(files, strcspn(files, "\n"));
 }
 
 char *

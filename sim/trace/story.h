@@ -43,8 +43,5 @@ void story_finish(Story *story, char *text, GString *all);
  * n1 (head)". Returns NULL if the story lacks that fault or has no groups. The
  * caller owns the result. */
 char *story_fault(const char *text, unsigned number);
-/* Returns the files that the first loss of power in @text has hit, or NULL. The
- * caller owns the result. */
-char *story_loss(const char *text);
 
 #endif

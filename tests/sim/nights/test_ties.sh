@@ -128,7 +128,7 @@ sed -i 's/^time.sleep(start)/for _ in range(10): time.sleep(0.1)/' app.py
 run 1 --set "faults.timed=[$(seq -f '{at: %g50 ms, kind: pause, nodes: n1, for: 250 ms}, ' \
     -s '' 1 4 9){at: 1.66 s, kind: crash, nodes: n1, for: 100 ms}]"
 expect 0 "$seedbed" shrink run --jobs 1
-says '^  To make it fail: at [^;]* power loss of n1 [^;]*, after "[^"]*/mark" and before "sync [^"]*/data" ends; un-synced data is lost in [^ ]*/data\.$'
+says '^  To make it fail: at [^;]* power loss of n1 [^;]*, after "[^"]*/mark" and before "sync [^"]*/data" ends\.$'
 
 # The calls next to the fault do not matter, only the two renames far from it.
 cat >app.py <<'END'

@@ -199,7 +199,7 @@ expect 1 "$seedbed" run few.yaml --out two --set 'faults.timed=[
   {at: 500 ms, kind: pause, nodes: all}, {at: 600 ms, kind: crash, nodes: all}]'
 says ' is down'
 expect 0 "$seedbed" shrink two --jobs 1
-says '^  To make it fail: at [^;]* power loss [^;]* while n[123] leads; cause of the stall: .* is down'
+says '^  To make it fail: at [^;]* power loss [^;]* while n[123] leads \([1-6] of [3-6] other times also fail\); cause of the stall: .* is down'
 
 nothing_left
 exit 0
