@@ -46,12 +46,9 @@ bashdir = $(datadir)/bash-completion/completions
 zshdir = $(datadir)/zsh/site-functions
 fishdir = $(datadir)/fish/vendor_completions.d
 if NATIVE
-# They need the help of every verb.
-if LINUX
 bash_DATA = $(bin_PROGRAMS:%=completions/bash/%)
 zsh_DATA = $(bin_PROGRAMS:%=completions/zsh/_%)
 fish_DATA = $(bin_PROGRAMS:%=completions/fish/%.fish)
-endif
 endif
 CLEANFILES += $(bash_DATA) $(zsh_DATA) $(fish_DATA)
 COMPLETING = %D%/completions.sh %D%/read_help.awk %D%/pass_options.awk \

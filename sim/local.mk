@@ -4,19 +4,14 @@
 
 noinst_LIBRARIES += libsim.a
 libsim_a_SOURCES =
+
+# The core.
 include sim/util/local.mk
-include sim/image/local.mk
 include sim/scenario/local.mk
 include sim/disk/local.mk
 include sim/companion/local.mk
-include sim/hooks/local.mk
-include sim/linux/local.mk
 include sim/carriers/local.mk
 include sim/engine/local.mk
-if LINUX
-include sim/requests/local.mk
-include sim/containers/local.mk
-endif
 include sim/history/local.mk
 include sim/anomalies/local.mk
 include sim/linearizability/local.mk
@@ -28,18 +23,31 @@ include sim/protocols/local.mk
 include sim/report/local.mk
 include sim/run/local.mk
 include sim/sweep/local.mk
+include sim/nights/local.mk
+include sim/search/local.mk
+include sim/cmd/local.mk
+
 if LINUX
+# Linux programs, with images and Compose.
+include sim/linux_util/local.mk
+include sim/image/local.mk
+include sim/compose/local.mk
+include sim/hooks/local.mk
+include sim/linux/local.mk
+include sim/linux_carrier/local.mk
+include sim/requests/local.mk
+include sim/containers/local.mk
+include sim/commands/local.mk
+include sim/linux_run/local.mk
+include sim/linux_cmd/local.mk
+
+# `seedbed test`.
 include sim/stores/local.mk
 include sim/stacks/local.mk
 include sim/tries/local.mk
 include sim/findings/local.mk
+include sim/test_cmd/local.mk
 endif
-# Each build needs this header, because `retest` includes it.
-BUILT_SOURCES += %D%/tries/judge/try_record.pb-c.h
-CLEANFILES += %D%/tries/judge/try_record.pb-c.c %D%/tries/judge/try_record.pb-c.h
-include sim/nights/local.mk
-include sim/search/local.mk
-include sim/cmd/local.mk
 
 # What a model built out of tree includes. Installed headers are where they are
 # installed.

@@ -21,7 +21,6 @@
 #include <unistd.h>
 
 #include "nodes/host/transport.h"
-#include "sim/carriers/core_file.h"
 #include "sim/util/build_id.h"
 #include "sim/util/scratch.h"
 
@@ -251,14 +250,14 @@ debugger_attach(Debugger *debugger, const char *process, GError **error)
     return good;
 }
 
-void
-debugger_tell_kernel(const Debugger *debugger, Mailbox *mailbox)
+const char *
+debugger_attaches_to(const Debugger *debugger, pid_t *gdb)
 {
-    if (debugger != NULL && debugger->attached != NULL) {
-        g_strlcpy(mailbox->core_of, debugger->attached,
-                  sizeof mailbox->core_of);
-        mailbox->tracer = debugger->gdb;
+    if (debugger == NULL || debugger->attached == NULL) {
+        return NULL;
     }
+    *gdb = debugger->gdb;
+    return debugger->attached;
 }
 
 /* The kernel lives on signals, so gdb must pass them. That includes SIGTRAP, if
@@ -278,18 +277,16 @@ static const char after_attach[] =
     "end\n";
 
 void
-debugger_look(const Debugger *debugger, pid_t pid, const MailboxView *view)
+debugger_look(const Debugger *debugger, pid_t pid,
+              void (*list_symbols)(pid_t pid, int file))
 {
     char line = '\n';
 
-    if (debugger->attached == NULL) {
-        core_file_write(pid, view, debugger->core_folder);
-        return;
-    }
+    g_assert(debugger->attached != NULL);
     dprintf(debugger->commands,
             "set libthread-db-search-path /none\nattach %d\n%s", (int)pid,
             after_attach);
-    core_file_list_symbols(pid, debugger->commands);
+    list_symbols(pid, debugger->commands);
     dprintf(debugger->commands,
             "echo [attached to %s: set breakpoints, then type "
             "`continue`]\\n\n",
@@ -323,7 +320,7 @@ debugger_show_core(Debugger *debugger, GError **error)
     g_autofree char *core = g_build_filename(folder, "core", NULL);
     g_autofree char *program = g_build_filename(folder, "program", NULL);
     g_autofree char *quoted = g_shell_quote(build_id_kernel() ?: "");
-    g_autofree char *root = g_build_filename(folder, CORE_FILE_ROOT, NULL);
+    g_autofree char *root = g_build_filename(folder, DEBUGGER_CORE_ROOT, NULL);
     /* This machine's libraries must not stand in for those of an image. */
     g_autofree char *sysroot =
         g_strconcat("set sysroot ", access(root, R_OK) == 0 ? root : "", NULL);

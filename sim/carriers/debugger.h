@@ -8,12 +8,13 @@
 #include <sys/types.h>
 
 #include "sim/carriers/carrier.h"
-#include "sim/linux/mailbox.h"
 
 /* The first argument of `seedbed` when gdb starts a node through it. */
 #define DEBUGGER_WRAPPER "--gdb-wrapper"
 /* For DebuggerConfig.input: gdb stops only at signals and breakpoints. */
 #define DEBUGGER_NO_INPUT UINT64_MAX
+/* Beside a core file: the folder with the libraries of an image, if any. */
+#define DEBUGGER_CORE_ROOT "image"
 
 typedef struct Debugger Debugger;
 
@@ -45,11 +46,13 @@ bool debugger_attach(Debugger *debugger, const char *process, GError **error);
 /* Call it after the run. Runs gdb on the core file unless it was attached, and
  * waits for its end. On an error, returns false and sets @error. */
 bool debugger_show_core(Debugger *debugger, GError **error);
-/* Fills in which process @debugger wants to see. It may be NULL. */
-void debugger_tell_kernel(const Debugger *debugger, Mailbox *mailbox);
-/* Answers MAILBOX_REQUEST_CORE for the real process @pid. */
+/* Returns the process of debugger_attach(), and sets *@gdb. Returns NULL if
+ * there is none. @debugger may be NULL. */
+const char *debugger_attaches_to(const Debugger *debugger, pid_t *gdb);
+/* Attaches gdb to the real process @pid. @list_symbols writes the commands that
+ * load its symbols. */
 void debugger_look(const Debugger *debugger, pid_t pid,
-                   const MailboxView *view);
+                   void (*list_symbols)(pid_t pid, int file));
 /* Returns the folder for a core file if one is wanted of this step, or else
  * NULL. @debugger may be NULL. */
 const char *debugger_core_folder(const Debugger *debugger, NodeId host,

@@ -8,10 +8,10 @@
 
 #include "nodes/member.h"
 #include "sim/carriers/crash_box.h"
+#include "sim/carriers/mailbox_words.h"
 #include "sim/carriers/mutation_target.h"
 #include "sim/companion/trace_words.h"
 #include "sim/disk/disk_names.h"
-#include "sim/linux/mailbox.h"
 
 /* Brings the early INPUT_SYNCED. No program may use this id. */
 #define SYNC_TIMER   member_timer(CHANNEL_MAX + 1, 0)

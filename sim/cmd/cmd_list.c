@@ -9,18 +9,18 @@
 #include "nodes/host/programs.h"
 #include "sim/checks/check_table.h"
 #include "sim/checks/criterion.h"
-#include "sim/metrics/metrics.h"
-#include "sim/scenario/manual/scenario_manual.h"
-#include "sim/metrics/rare_facts.h"
 #include "sim/cmd/command.h"
-#include "sim/util/json_text.h"
-#include "sim/util/list_table.h"
 #include "sim/companion/companion.h"
 #include "sim/linearizability/linear_models.h"
+#include "sim/metrics/metrics.h"
+#include "sim/metrics/rare_facts.h"
 #include "sim/scenario/catalogue.h"
-#include "sim/scenario/compose/compose_keys.h"
+#include "sim/scenario/manual/scenario_manual.h"
 #include "sim/scenario/nemesis.h"
 #include "sim/scenario/scenario_keys.h"
+#include "sim/scenario/scenario_source.h"
+#include "sim/util/json_text.h"
+#include "sim/util/list_table.h"
 
 static void add_examples(Table *table);
 static void add_all_scenarios(Table *table);
@@ -39,8 +39,6 @@ static void add_bugs(Table *table);
 static void add_nemesis(Table *table);
 static void add_sometimes(Table *table);
 static void add_buggify(Table *table);
-static void add_calls(Table *table);
-static void add_compose(Table *table);
 static void print_json(const Subject *subject);
 static void print_subjects(bool json);
 static void print_manual(void);
@@ -59,7 +57,7 @@ static const Subject all_scenarios = {
     .fill = add_all_scenarios,
 };
 
-static const Subject subjects[] = {
+static Subject subjects[] = {
     {"scenarios",
      "scenarios that `seedbed run NAME` finds by name",
      {"name", "title", "path"},
@@ -121,12 +119,23 @@ static const Subject subjects[] = {
     {"calls",
      "system calls of Linux, and how Seedbed answers them",
      {"name", "status", "note"},
-     add_calls},
+     NULL},
     {"compose",
      "keys of a Compose file, and what Seedbed does with them",
      {"key", "handling", "why"},
-     add_compose},
+     NULL},
 };
+
+void
+cmd_list_provide(const char *subject, void (*fill)(Table *table))
+{
+    Subject *row = subjects;
+
+    for (; strcmp(row->name, subject) != 0; row++) {
+        g_assert(row + 1 < subjects + G_N_ELEMENTS(subjects));
+    }
+    row->fill = fill;
+}
 
 int
 cmd_list(int argc, char **argv)
@@ -163,6 +172,11 @@ cmd_list(int argc, char **argv)
     }
     for (unsigned i = 0; i < G_N_ELEMENTS(subjects); i++) {
         if (strcmp(operands[0], subjects[i].name) == 0) {
+            if (subjects[i].fill == NULL) {
+                command_complain("list", "found '%s', " SCENARIO_NEEDS_LINUX,
+                                 operands[0]);
+                return RUN_BAD_ARGUMENTS;
+            }
             if (json) {
                 print_json(subjects[i].fill == add_examples ? &all_scenarios
                                                             : &subjects[i]);
@@ -415,23 +429,6 @@ add_bugs(Table *table)
 }
 
 static void
-add_compose(Table *table)
-{
-    const ComposeKeys *row;
-
-    for (unsigned i = 0; (row = compose_keys_at(i)) != NULL; i++) {
-        g_auto(GStrv) keys = g_strsplit(row->keys, " ", -1);
-
-        for (char **key = keys; *key != NULL; key++) {
-            g_autofree char *path = g_strconcat(
-                row->map, row->map[0] != '\0' ? "." : "", *key, NULL);
-
-            list_table_add(table, path, row->handling, row->why, NULL);
-        }
-    }
-}
-
-static void
 add_nemesis(Table *table)
 {
     const Nemesis *nemesis;
@@ -472,25 +469,6 @@ add_buggify(Table *table)
 
     for (unsigned i = 0; (row = reached_buggify(i)) != NULL; i++) {
         list_table_add(table, row->name, row->manual, NULL);
-    }
-}
-
-static void
-add_calls(Table *table)
-{
-#define CALL_REFUSED(error)    "refused", error
-#define CALL_OPTIONAL(error)   "refused", error "; programs do without it"
-#define CALL_PRIVILEGED(error) "refused", error ", also for root"
-#define CALL_OBSOLETE(error)   "refused", error ", as on Linux"
-#define ANSWERED(name, note, ...)                                              \
-    {#name, sizeof(note) > 1 ? "partly" : "answered", note},
-#define UNANSWERED(name, kind, error, text) {#name, kind(text)},
-    static const char *const rows[][3] = {
-#include "sim/linux/base/calls.def"
-    };
-
-    for (unsigned i = 0; i < G_N_ELEMENTS(rows); i++) {
-        list_table_add(table, rows[i][0], rows[i][1], rows[i][2], NULL);
     }
 }
 

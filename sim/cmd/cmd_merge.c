@@ -2,6 +2,7 @@
 /* `seedbed merge`: combines sweeps and prints the summary of the whole. */
 #include "sim/cmd/command.h"
 #include "sim/cmd/sweep_output.h"
+#include "sim/scenario/scenario_source.h"
 #include "sim/sweep/merge/merge.h"
 #include "sim/sweep/sweep_folder.h"
 
@@ -52,6 +53,7 @@ merge(SweepOutput *output, const char *into, char *const *folders,
 {
     g_autoptr(GError) error = NULL;
     g_autoptr(Merge) merged = NULL;
+    const MergePart *first;
     int status = RUN_INTERNAL;
 
     if (output->junit != NULL) {
@@ -62,14 +64,15 @@ merge(SweepOutput *output, const char *into, char *const *folders,
         merged = merge_new(into, folders, leave_out, &error);
         status = RUN_BAD_ARGUMENTS;
     }
-    if (merged != NULL && output->since != NULL &&
-        ((MergePart *)merged->parts->pdata[0])->is_test) {
+    first = merged != NULL ? merged->parts->pdata[0] : NULL;
+    if (first != NULL && first->is_test && sweep_output_test == NULL) {
+        g_set_error(&error, RUN_ERROR, 0, SCENARIO_FOUND_TEST, first->folder);
+    } else if (first != NULL && first->is_test && output->since != NULL) {
         command_complain(VERB,
                          "--since: found parts of a test, expected sweeps");
     } else if (merged != NULL &&
-               sweep_output_since(
-                   output,
-                   merge_part_value(merged->parts->pdata[0], "scenario"))) {
+               sweep_output_since(output,
+                                  merge_part_value(first, "scenario"))) {
         status = merge_run(merged, into, &error);
     }
     if (status != 0) {

@@ -16,11 +16,12 @@
 #include "sim/cmd/replay_visit.h"
 #include "sim/cmd/summary.h"
 #include "sim/nights/subfolders.h"
+#include "sim/run/capsule.h"
 #include "sim/run/run_files.h"
 #include "sim/run/run_folder.h"
+#include "sim/scenario/scenario_source.h"
 #include "sim/scenario/selector.h"
 #include "sim/util/build_id.h"
-#include "sim/tries/tries.h"
 #include "sim/util/json_read.h"
 #include "sim/util/json_text.h"
 #include "sim/util/one_line.h"
@@ -63,6 +64,8 @@ static void say_changes(const Replay *replay);
 static void say_end(const Replay *replay);
 static void say_difference(const Replay *replay);
 static void print_json(const Replay *replay);
+
+ReplayVisitor cmd_replay_visitor;
 
 int
 cmd_replay(int argc, char **argv)
@@ -175,7 +178,7 @@ load(const char *path, const char *program)
 }
 
 /* Returns the exit code: that of the verdict if both runs are the same, else 1.
- * After a visit, it is that of replay_visit_run(). */
+ * After a visit, it is that of the ReplayVisitor. */
 static int
 replay_folder(Replay *replay, SimTime until)
 {
@@ -210,8 +213,8 @@ replay_folder(Replay *replay, SimTime until)
     }
     status = given->gdb != NULL ? replay_gdb_run(&replay->gdb, &replay->options,
                                                  &replay->result, &error)
-             : visits ? replay_visit_run(&replay->visit, &replay->options,
-                                         &replay->result, &error)
+             : visits ? cmd_replay_visitor(&replay->visit, &replay->options,
+                                           &replay->result, &error)
                       : run_scenario(&replay->options, &replay->result, &error);
     if (error != NULL) {
         command_complain("replay", "%s", error->message);
@@ -286,6 +289,8 @@ judge_visit(const ReplayOptions *given, ReplayVisit *visit)
         wrong = given->limit != NULL ? "--limit: expected --exec or --copy"
                 : visit->out != NULL ? "--out: expected --copy"
                                      : NULL;
+    } else if (cmd_replay_visitor == NULL) {
+        wrong = "found --exec or --copy, " SCENARIO_NEEDS_LINUX;
     } else if ((given->exec != NULL && given->copy != NULL) ||
                given->gdb != NULL || given->json || given->print_trace) {
         wrong = "expected only one of --exec, --copy, --gdb, --json and "
@@ -416,7 +421,7 @@ static void
 say_finding(const Replay *replay)
 {
     g_autofree char *path =
-        g_build_filename(replay->folder->path, TRIES_FINDING_FILE, NULL);
+        g_build_filename(replay->folder->path, CAPSULE_FINDING, NULL);
     g_autoptr(JsonParser) parser = json_text_load(path, NULL);
     JsonNode *root = parser != NULL ? json_parser_get_root(parser) : NULL;
     g_autofree char *text = g_strdup_printf(
@@ -588,7 +593,7 @@ say_difference(const Replay *replay)
     /* `run` would miss the failure again. The plan of a finding misses its
      * request if the times shift at all. */
     if (missed ||
-        (reason != NULL && subfolders_has(folder->path, TRIES_FINDING_FILE))) {
+        (reason != NULL && subfolders_has(folder->path, CAPSULE_FINDING))) {
         g_autoptr(GString) retest = shell_word_begin(program_invocation_name);
 
         shell_word(retest, "retest");

@@ -3,11 +3,12 @@
 #include <stdio.h>
 
 #include "sim/cmd/command.h"
-#include "sim/cmd/output_file.h"
-#include "sim/findings/page/findings_page.h"
+#include "sim/cmd/sweep_output.h"
 #include "sim/report/report.h"
 #include "sim/run/run_folder.h"
+#include "sim/scenario/scenario_source.h"
 #include "sim/sweep/database/results.h"
+#include "sim/sweep/merge/merge_part.h"
 #include "sim/sweep/report/sweep_report.h"
 #include "sim/util/shell_word.h"
 
@@ -69,16 +70,20 @@ static int
 report_sweep(const char *folder, char **metrics, const char *page)
 {
     g_autoptr(GError) error = NULL;
-    g_autoptr(Findings) findings = NULL;
+    MergePart *part = merge_part_new(folder, false, NULL);
+    bool is_test = part != NULL && part->is_test;
 
-    if (!findings_are_in(folder)) {
+    merge_part_free(part);
+    if (!is_test) {
         (void)sweep_report_write(folder, metrics, page, &error);
     } else if (metrics != NULL) {
         command_complain(VERB, "--metric: found a test in %s, expected a sweep",
                          folder);
         return RUN_BAD_ARGUMENTS;
-    } else if ((findings = findings_read(folder, NULL, &error)) != NULL) {
-        (void)findings_page_write_to(page, findings, &error);
+    } else if (sweep_output_test == NULL) {
+        g_set_error(&error, RUN_ERROR, 0, SCENARIO_FOUND_TEST, folder);
+    } else {
+        (void)sweep_output_test->write_page(folder, page, &error);
     }
     if (error == NULL) {
         return 0;
@@ -98,7 +103,8 @@ report_run(const char *path)
     g_autoptr(RunFolder) folder = run_folder_load(path, NULL, NULL);
     g_autoptr(GPtrArray) warnings = warnings_about(folder);
     g_autofree char *replay = shell_word_replay_anywhere(path);
-    g_autofree char *finding = findings_page_of_run(path);
+    g_autofree char *finding =
+        sweep_output_test ? sweep_output_test->describe_run(path) : NULL;
     g_autoptr(GError) error = NULL;
 
     if (report_write_warned(path, replay, (const char *const *)warnings->pdata,

@@ -11,12 +11,12 @@
 #include "nodes/quantity.h"
 #include "sim/cmd/command.h"
 #include "sim/nights/subfolders.h"
+#include "sim/run/capsule.h"
 #include "sim/scenario/scenario_secrets.h"
 #include "sim/scenario/plans/plan_words.h"
 #include "sim/search/shrink.h"
 #include "sim/search/trials.h"
 #include "sim/trace/story.h"
-#include "sim/tries/tries.h"
 #include "sim/util/json_text.h"
 #include "sim/util/mask.h"
 #include "sim/util/shell_word.h"
@@ -109,7 +109,7 @@ cmd_shrink(int argc, char **argv)
                          out);
         return RUN_BAD_ARGUMENTS;
     }
-    if (subfolders_has(operands[0], TRIES_FINDING_FILE)) {
+    if (subfolders_has(operands[0], CAPSULE_FINDING)) {
         return tell_finding(operands[0], json, quiet);
     }
     scenario_secrets_mask_run(operands[0]);

@@ -9,7 +9,6 @@
 #include "nodes/quantity.h"
 #include "sim/cmd/client_warning.h"
 #include "sim/cmd/output_file.h"
-#include "sim/findings/findings.h"
 #include "sim/scenario/catalogue.h"
 #include "sim/scenario/scenario_source.h"
 #include "sim/sweep/sweep_job.h"
@@ -416,10 +415,8 @@ sweep(const SweepGiven *given, const SweepOptions *judged)
     }
     if (options.test != NULL && outcome.jobs > 0) {
         /* An error must not hide what was found before it. */
-        g_autoptr(Findings) found = findings_read(options.out, NULL, NULL);
-
         outcome.interrupted = true;
-        if (found != NULL && found->all->len > 0) {
+        if (sweep_output_test->has_findings(options.out)) {
             (void)sweep_output_write(&given->output, &options, &outcome);
         }
     }

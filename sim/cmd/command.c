@@ -11,16 +11,16 @@
 
 #include "config.h"
 #include "sim/cmd/option_groups.h"
-#include "sim/hooks/hook_names.h"
-#include "sim/image/image_client.h"
 #include "sim/run/run_archive.h"
 #include "sim/run/run_files.h"
 #include "sim/run/stored_files.h"
 #include "sim/scenario/catalogue.h"
+#include "sim/scenario/hook_names.h"
 #include "sim/scenario/plan_draw.h"
 #include "sim/scenario/scenario_keys.h"
 #include "sim/scenario/scenario_source.h"
 #include "sim/util/arguments.h"
+#include "sim/util/terminal.h"
 
 #define COMMIT_DIGITS 40u
 #define WORKERS_MOST  64u
@@ -42,7 +42,7 @@ heed_quiet(const GOptionEntry *entries)
             *(gboolean *)entries->arg_data &&
             (entries->short_name == 'q' ||
              g_str_equal(entries->long_name, "json"))) {
-            image_client_quiet();
+            terminal_quiet = TRUE;
         }
     }
 }

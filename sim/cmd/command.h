@@ -10,6 +10,8 @@
 #include "sim/carriers/mutant.h"
 #include "sim/run/run.h"
 
+struct Table;
+
 typedef struct Command {
     const char *name;
     const char *arguments;              /* "SCENARIO" */
@@ -17,15 +19,23 @@ typedef struct Command {
     int (*main)(int argc, char **argv); /* argv[0] is the verb */
 } Command;
 
+/* Before main(), an addition gives a verb or a subject of `seedbed list` its
+ * function. Those that get none are refused. */
+void main_provide(const char *verb, int (*function)(int argc, char **argv));
+void cmd_list_provide(const char *subject, void (*fill)(struct Table *table));
+#define COMMAND_PROVIDE(verb, function)                                        \
+    __attribute__((constructor)) static void provide(void)                     \
+    {                                                                          \
+        main_provide(verb, function);                                          \
+    }
+
 int cmd_bisect(int argc, char **argv);
 int cmd_bugs(int argc, char **argv);
 int cmd_check(int argc, char **argv);
 int cmd_csv(int argc, char **argv);
 int cmd_list(int argc, char **argv);
-int cmd_maelstrom(int argc, char **argv);
 int cmd_merge(int argc, char **argv);
 int cmd_mutate(int argc, char **argv);
-int cmd_accept(int argc, char **argv);
 int cmd_pack(int argc, char **argv);
 int cmd_plot(int argc, char **argv);
 int cmd_report(int argc, char **argv);
@@ -36,8 +46,6 @@ int cmd_sbatch(int argc, char **argv);
 int cmd_script(int argc, char **argv);
 int cmd_sweep(int argc, char **argv);
 int cmd_shrink(int argc, char **argv);
-int cmd_test(int argc, char **argv);
-int cmd_translate(int argc, char **argv);
 int cmd_trend(int argc, char **argv);
 int cmd_verify(int argc, char **argv);
 int cmd_why(int argc, char **argv);

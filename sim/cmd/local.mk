@@ -18,7 +18,6 @@ seedbed_SOURCES += %D%/key_warning.c %D%/key_warning.h
 seedbed_SOURCES += %D%/cmd_check.c
 seedbed_SOURCES += %D%/cmd_csv.c
 seedbed_SOURCES += %D%/cmd_list.c
-seedbed_SOURCES += %D%/cmd_maelstrom.c
 seedbed_SOURCES += %D%/cmd_merge.c
 seedbed_SOURCES += %D%/cmd_mutate.c
 seedbed_SOURCES += %D%/cmd_pack.c
@@ -43,18 +42,8 @@ seedbed_SOURCES += %D%/surroundings.c %D%/surroundings.h
 seedbed_SOURCES += %D%/no_memory.c %D%/no_memory.h
 seedbed_SOURCES += %D%/output_file.c %D%/output_file.h
 seedbed_SOURCES += %D%/sweep_output.c %D%/sweep_output.h
+seedbed_SOURCES += %D%/replay_visit.h
 seedbed_LDFLAGS = $(AM_LDFLAGS) -rdynamic
 seedbed_LDADD = liblive.a $(LIBS_SIM)
 
 EXTRA_DIST += %D%/README.md
-
-if LINUX
-seedbed_SOURCES += %D%/cmd_accept.c
-seedbed_SOURCES += %D%/replay_visit.c %D%/replay_visit.h
-seedbed_SOURCES += %D%/cmd_test.c
-seedbed_SOURCES += %D%/cmd_translate.c
-else
-seedbed_SOURCES += %D%/without_linux.c
-endif
-# Most stubs do not have the type of the function that they replace.
-%D%/without_linux.$(OBJEXT): LTO =

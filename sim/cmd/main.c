@@ -13,19 +13,20 @@
 #include "nodes/host/stamp.h"
 #include "sim/cmd/command.h"
 #include "sim/cmd/no_memory.h"
+#include "sim/run/run_host_files.h"
 #include "sim/run/run_snapshots.h"
 #include "sim/scenario/scenario_keys.h"
 #include "sim/scenario/scenario_source.h"
 #include "sim/util/arguments.h"
 #include "sim/util/build_id.h"
-#include "sim/util/pinned_copies.h"
 #include "sim/util/pinned_file.h"
 
-/* A row without a name is a heading in the help. */
-static const Command commands[] = {
+/* A row without a name is a heading in the help. A verb without a function
+ * belongs to an addition. */
+static Command commands[] = {
     {.does = "Find bugs"},
     {"test", "[SCENARIO]",
-     "run your tests with a fault at each request between services", cmd_test},
+     "run your tests with a fault at each request between services", NULL},
     {"sweep", "SCENARIO",
      "run many seeds in parallel and sort the failures by kind", cmd_sweep},
     {"run", "SCENARIO", "run once; write a run folder and print a summary",
@@ -41,13 +42,12 @@ static const Command commands[] = {
      "find when a failure became likely, and which faults it needs", cmd_why},
     {"retest", "FOLDER", "check a fix: try the faults of old failures again",
      cmd_retest},
-    {"accept", "DIR", "accept all findings of a test as known failures",
-     cmd_accept},
+    {"accept", "DIR", "accept all findings of a test as known failures", NULL},
     {"pack", "DIR", "write a failure as one archive, for another machine",
      cmd_pack},
     {.does = "Write and check a scenario"},
     {"translate", "FILE", "print the scenario that a Compose file stands for",
-     cmd_translate},
+     NULL},
     {"list", "[WHAT]", "list scenarios, programs, keys, faults, regions, ...",
      cmd_list},
     {"mutate", "SCENARIO", "plant bugs in the nodes, and see which are noticed",
@@ -71,7 +71,7 @@ static const Command commands[] = {
      cmd_csv},
     {.does = "Work on protocols"},
     {"maelstrom", "test", "run a workload of Maelstrom, with its options",
-     cmd_maelstrom},
+     NULL},
     {"check", "HISTORY", "check whether a history is linearizable", cmd_check},
     {"script", "FILE", "run a Lua script against live nodes, in real time",
      cmd_script},
@@ -81,6 +81,18 @@ static const Command commands[] = {
 
 /* The process that carries out a verb. 0: none. */
 static pid_t busy;
+
+void
+main_provide(const char *verb, int (*function)(int argc, char **argv))
+{
+    Command *row = commands;
+
+    for (; g_strcmp0(row->name, verb) != 0; row++) {
+        g_assert(row + 1 < commands + G_N_ELEMENTS(commands));
+    }
+    g_assert(row->main == NULL);
+    row->main = function;
+}
 
 static void
 usage(FILE *stream)
@@ -103,10 +115,10 @@ usage(FILE *stream)
     for (unsigned i = 0; i < G_N_ELEMENTS(commands); i++) {
         if (commands[i].name == NULL) {
             fprintf(stream, "\n%s:\n", commands[i].does);
-            continue;
+        } else if (commands[i].main != NULL) {
+            fprintf(stream, "  %-9s %-11s %s\n", commands[i].name,
+                    commands[i].arguments, commands[i].does);
         }
-        fprintf(stream, "  %-9s %-11s %s\n", commands[i].name,
-                commands[i].arguments, commands[i].does);
     }
     fprintf(
         stream,
@@ -157,7 +169,12 @@ run_verb(const Command *command, char **argv)
     int status;
 
     no_memory_catch(command->name, "allow more, or use a smaller input");
-    if (!run_snapshots_check(&error)) {
+    if (command->main == NULL) {
+        fprintf(stderr, "seedbed: found verb '%s', " SCENARIO_NEEDS_LINUX "\n",
+                command->name);
+        return RUN_BAD_ARGUMENTS;
+    }
+    if (run_snapshots_ops != NULL && !run_snapshots_ops->check(&error)) {
         command_complain(command->name, "%s", error->message);
         return RUN_BAD_ARGUMENTS;
     }
@@ -173,7 +190,9 @@ run_verb(const Command *command, char **argv)
     atexit(refuse_exit);
     status = printed(command->main((int)words->len - 1, argv));
     busy = 0;
-    pinned_copies_end();
+    if (run_host_files != NULL) {
+        run_host_files->release();
+    }
     /* exit() would run the destructors of a shared object, and crash if that
      * was overwritten. */
     if (!pinned_file_check(NULL)) {

@@ -19,7 +19,11 @@ typedef struct ReplayVisit {
  * Returns the exit code for seedbed. If it is not the same, returns
  * RUN_INTERNAL and leaves the message to the caller. Sets @error if the replay
  * fails, or if the command does not end. */
-int replay_visit_run(const ReplayVisit *visit, const RunOptions *options,
-                     RunResult *result, GError **error);
+typedef int (*ReplayVisitor)(const ReplayVisit *visit,
+                             const RunOptions *options, RunResult *result,
+                             GError **error);
+
+/* A plugin sets it before main(). May be NULL. */
+extern ReplayVisitor cmd_replay_visitor;
 
 #endif

@@ -169,13 +169,12 @@ static void
 print_refusals(FILE *stream, const RunResult *result)
 {
     for (const CommandRefusal *row = result->refusals; row->host != 0; row++) {
-        fprintf(stream, "  %-11s %s (%s%s%s %u at %.3f s)\n",
-                command_refusals_label(row), row->what, row->program,
-                row->program[0] != '\0' ? " on " : "",
+        fprintf(stream, "  %-11s %s (%s%s%s %u at %.3f s)\n", row->label,
+                row->what, row->program, row->program[0] != '\0' ? " on " : "",
                 trace_words_host(row->host, result->node_count), row->host,
                 (double)row->at / 1e9);
         if (row[1].host == 0 || row[1].kind != row->kind) {
-            fprintf(stream, "              %s\n", command_refusals_hint(row));
+            fprintf(stream, "              %s\n", row->hint);
         }
     }
 }

@@ -6,9 +6,8 @@
 #include <string.h>
 
 #include "sim/cmd/command.h"
-#include "sim/findings/page/findings_page.h"
+#include "sim/sweep/merge/merge.h"
 #include "sim/sweep/summary/sweep_junit_csv.h"
-#include "sim/tries/tries.h"
 #include "sim/util/arguments.h"
 #include "sim/util/mask.h"
 #include "sim/util/whole_file.h"
@@ -17,8 +16,8 @@ static OutputGuard guard_of(const SweepOutput *output, const char *out);
 static bool overwrite(const char *path, const char *text, const char *mode,
                       GError **error);
 static bool are_distinct(const SweepOutput *output);
-static bool write_files(const SweepOutput *output, const SweepSummary *summary,
-                        const char *json, const char *junit, GError **error);
+
+const SweepTestOutput *sweep_output_test;
 
 GOptionEntry *
 sweep_output_entries(SweepOutput *output, const GOptionEntry *own)
@@ -149,37 +148,6 @@ overwrite(const char *path, const char *text, const char *mode, GError **error)
 }
 
 static int
-write_test(const SweepOutput *output, const char *out,
-           const SweepOutcome *outcome, GError **error)
-{
-    g_autoptr(Findings) findings = findings_read(out, outcome, error);
-    g_autofree char *json =
-        findings ? mask_text(findings_json(findings)) : NULL;
-    g_autofree char *junit = findings ? findings_junit(findings) : NULL;
-    bool good = findings != NULL &&
-                write_files(output, findings->sweep, json, junit, error) &&
-                findings_page_write(out, findings, error);
-
-    /* Only now are the tries of all shards known. */
-    for (unsigned i = 0; good && i < findings->all->len; i++) {
-        const Finding *one = &g_array_index(findings->all, Finding, i);
-        g_autofree char *text = one->path && one->detail
-                                    ? tries_record_text(one->path, one->kind)
-                                    : NULL;
-        g_autofree char *path =
-            g_build_filename(one->path, TRIES_RECORD_FILE, NULL);
-
-        good = text == NULL || g_file_set_contents(path, text, -1, error);
-    }
-    if (findings != NULL && output->json) {
-        puts(json);
-    } else if (findings != NULL && !output->quiet) {
-        findings_print(mask_stdout(), findings);
-    }
-    return good ? findings->verdict : RUN_INTERNAL;
-}
-
-static int
 write_sweep(const SweepOutput *output, const SweepOptions *options,
             const SweepOutcome *outcome, GError **error)
 {
@@ -190,7 +158,7 @@ write_sweep(const SweepOutput *output, const SweepOptions *options,
     if (summary != NULL) {
         g_autofree char *json = mask_text(sweep_summary_json(summary));
 
-        if (write_files(output, summary, json, NULL, error)) {
+        if (sweep_output_files(output, summary, json, NULL, error)) {
             status = sweep_summary_status(summary);
         }
         if (output->json) {
@@ -208,10 +176,11 @@ sweep_output_write(const SweepOutput *output, const SweepOptions *options,
                    const SweepOutcome *outcome)
 {
     g_autoptr(GError) error = NULL;
-    int status = options->test != NULL || (outcome->merge != NULL &&
-                                           outcome->merge->whole->is_test)
-                     ? write_test(output, options->out, outcome, &error)
-                     : write_sweep(output, options, outcome, &error);
+    int status =
+        options->test != NULL ||
+                (outcome->merge != NULL && outcome->merge->whole->is_test)
+            ? sweep_output_test->write(output, options->out, outcome, &error)
+            : write_sweep(output, options, outcome, &error);
 
     if (error != NULL) {
         command_complain(output->verb, "%s", error->message);
@@ -219,9 +188,9 @@ sweep_output_write(const SweepOutput *output, const SweepOptions *options,
     return status;
 }
 
-static bool
-write_files(const SweepOutput *output, const SweepSummary *summary,
-            const char *json, const char *junit, GError **error)
+bool
+sweep_output_files(const SweepOutput *output, const SweepSummary *summary,
+                   const char *json, const char *junit, GError **error)
 {
     g_autofree char *path =
         g_build_filename(summary->options->out, SWEEP_SUMMARY_FILE, NULL);

@@ -50,4 +50,23 @@ int sweep_output_write(const SweepOutput *output, const SweepOptions *options,
                        const SweepOutcome *outcome);
 void sweep_output_clear(SweepOutput *output);
 
+/* Writes only the files. If @junit is NULL, it is made of @summary. */
+bool sweep_output_files(const SweepOutput *output, const SweepSummary *summary,
+                        const char *json, const char *junit, GError **error);
+
+/* The output for a folder of `seedbed test`, in place of that of a sweep. */
+typedef struct SweepTestOutput {
+    /* Does the work of sweep_output_write(). */
+    int (*write)(const SweepOutput *output, const char *folder,
+                 const SweepOutcome *outcome, GError **error);
+    bool (*has_findings)(const char *folder);
+    bool (*write_page)(const char *folder, const char *page, GError **error);
+    /* Returns HTML about the finding of a run, which the caller owns, or
+     * NULL. */
+    char *(*describe_run)(const char *folder);
+} SweepTestOutput;
+
+/* A plugin sets it before main(). May be NULL. */
+extern const SweepTestOutput *sweep_output_test;
+
 #endif

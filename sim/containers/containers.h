@@ -6,9 +6,29 @@
 #include "sim/containers/exchange_log.h"
 #include "sim/engine/world_private.h"
 
+/* A node, as expect.back_within sees it. */
+typedef struct WorldService {
+    bool healthy;  /* a health check has succeeded at some time */
+    bool listens;  /* never true for a node with a health check */
+    bool owed;     /* the node was healthy or listened when a fault began */
+    bool finished; /* its command has ended for good, with status 0 */
+    bool back;     /* the node has been seen to work after the faults */
+} WorldService;
+
 /* Each adds its part, if the scenario needs it. */
 void world_setup_begin(World *world);
 void world_volumes_begin(World *world);
+void world_services_begin(World *world);
+
+extern const struct CellKernelOps cell_kernel_ops;
+
+/* world_kernel_points.c; WorldPlugin describes the first three. */
+void world_points_tell(World *world);
+void world_points_collect(World *world);
+void world_points_write(const World *world, char *text, size_t size);
+extern const WorldPart world_points_part;
+/* Tells the kernel that the fault of a call begins, or that it ends. */
+void world_points_tell_call(World *world, Active *active, bool begins);
 
 /* world_hosts.c */
 void world_hosts_begin(World *world);

@@ -158,9 +158,11 @@ make(World *world)
                                   .socket_input = tcp_socket_input};
 
     world->shared->flows = &flows;
+    world->shared->kernels = &cell_kernel_ops;
     world_volumes_begin(world);
     world_setup_begin(world);
     world_hosts_begin(world);
+    world_services_begin(world);
 }
 
 __attribute__((constructor)) static void
@@ -169,6 +171,9 @@ plug_in(void)
     world_plugin = (WorldPlugin){
         .make = make,
         .read_requests = world_requests_begin,
+        .tell_points = world_points_tell,
+        .list_points = world_points_collect,
+        .write_points = world_points_write,
         .list_places = world_requests_list_places,
         .replace_images = world_hosts_replace_next,
         .leave_image = leave_image,

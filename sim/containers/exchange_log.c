@@ -827,19 +827,6 @@ exchange_log_answer(const Exchange *exchange)
                     exchange->answer_headers};
 }
 
-const char *
-exchange_log_host(const Scenario *scenario, NodeId id)
-{
-    const NodeGroup *group =
-        node_group_of(scenario->hosts, scenario->host_group_count, id);
-    char name[16];
-
-    g_snprintf(name, sizeof name, "%c%u",
-               id <= scenario->node_count ? 'n' : 'c', id);
-    return g_intern_string(group != NULL && group->name[0] != '\0' ? group->name
-                                                                   : name);
-}
-
 ExchangeLog *
 exchange_log_new(unsigned node_count, unsigned host_count,
                  ExchangeEach function, void *data)

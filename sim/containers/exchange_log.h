@@ -119,7 +119,7 @@ unsigned exchange_log_unclosed(ExchangeLog *log, SimTime before);
 /* Returns when the program of host @id has last started. */
 SimTime exchange_log_started(const ExchangeLog *log, NodeId id);
 Answer exchange_log_answer(const Exchange *exchange);
-/* Returns the name of the group of host @id, or one such as "n2". Static. */
-const char *exchange_log_host(const Scenario *scenario, NodeId id);
+
+#define exchange_log_host(scenario, id) scenario_host_name(scenario, id)
 
 #endif

@@ -4,13 +4,13 @@
  * fault comes before the message arrives, and no node has to stop. */
 #include <string.h>
 
-#include "sim/containers/tcp_flow.h"
 #include "sim/containers/containers.h"
-#include "sim/engine/world_places.h"
-#include "sim/requests/conversation.h"
+#include "sim/containers/tcp_flow.h"
 #include "sim/containers/world_sender.h"
+#include "sim/engine/world_places.h"
+#include "sim/linux_util/suite_progress.h"
+#include "sim/requests/conversation.h"
 #include "sim/scenario/plan_point.h"
-#include "sim/util/suite_progress.h"
 
 /* After the tests, a run goes on until such a fault is this long over. */
 #define AFTERMATH (2 * SIM_S)

@@ -8,7 +8,6 @@
 #include "sim/carriers/crash_box.h"
 #include "sim/engine/flow.h"
 #include "sim/engine/tcp.h"
-#include "sim/linux/mailbox.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/util/streams.h"
 
@@ -134,7 +133,7 @@ cell_handle(Cell *cell, const Event *event)
         cell_on_late(cell, event);
         break;
     case EVENT_SIGNAL:
-        cell_kernel_on_signal(cell);
+        cell->world->kernels->on_signal(cell);
         break;
     case EVENT_HOST:
         cell->hosts[event->host.id - 1] = (char)event->host.state;
@@ -367,7 +366,9 @@ start(Cell *cell, bool idle)
     if (cell->world->scenario->buggify && !cell->is_client) {
         setup.buggify = streams_key(cell->world->seed, "buggify", 0, 0) | 1;
     }
-    cell_kernel_renew(cell);
+    if (cell->world->kernels != NULL) {
+        cell->world->kernels->renew(cell);
+    }
     cell->incarnation++;
     if (!cell->up && !boot(cell)) {
         return start(cell, idle);
@@ -440,7 +441,8 @@ on_datagram(Cell *cell, const Event *event)
     const char *dropped = cell->up ? NULL : "node down";
 
     if (RARE(cell->processes != CELL_PROCESSES_RUNNING)) {
-        dropped = cell_kernel_drops(cell, (Channel)event->datagram.channel);
+        dropped =
+            cell->world->kernels->drops(cell, (Channel)event->datagram.channel);
     }
     if (dropped != NULL) {
         cell_drop_datagram(cell, event, dropped);
@@ -555,7 +557,7 @@ cell_step(Cell *cell)
     input->dice = (Dice){cell->dice_key, cell->input_count++};
     cell->out->has_input = true;
     if (RARE(cell->processes != CELL_PROCESSES_RUNNING)) {
-        cell_kernel_count_input(cell);
+        cell->world->kernels->count_input(cell);
     }
     crash_box_event(cell->now, cell->input_count);
     if (cell->world->fatal_node == cell->id &&

@@ -157,7 +157,9 @@ typedef struct CellWorld {
     NodeId fatal_node;
     uint64_t fatal_input;
     const CarrierDeath *fatal_death;
-    const struct FlowOps *flows; /* from the WorldPlugin, for Linux programs */
+    /* From the WorldPlugin, for Linux programs: */
+    const struct FlowOps *flows;
+    const struct CellKernelOps *kernels;
 } CellWorld;
 
 /* The facts of one event. It is no GArray, because each event has about two

@@ -47,7 +47,7 @@ void
 cell_end_process(Cell *cell)
 {
     if (cell->carrier->has_kernel && !cell->failed) {
-        cell_kernel_on_halt(cell);
+        cell->world->kernels->on_halt(cell);
     } else {
         tcp_kill(cell);
         cell_disk_abandon(cell);
@@ -172,7 +172,7 @@ kill_process(Cell *cell, FactCrash how, const char *text)
     fact->text = text;
     fact->value = how;
     if (cell->carrier->has_kernel) {
-        cell_kernel_signal(cell, CELL_PROCESSES_DYING);
+        cell->world->kernels->signal(cell, CELL_PROCESSES_DYING);
         return;
     }
     cell_end_process(cell);
@@ -290,8 +290,8 @@ cell_pause(Cell *cell, bool paused, SimTime at)
         note_first_timer(cell); /* the kernel may cancel it until the end */
     }
     if (has_kernel) {
-        cell_kernel_signal(cell, paused ? CELL_PROCESSES_PAUSED
-                                        : CELL_PROCESSES_RUNNING);
+        cell->world->kernels->signal(cell, paused ? CELL_PROCESSES_PAUSED
+                                                  : CELL_PROCESSES_RUNNING);
         return;
     }
     cell->paused = paused;

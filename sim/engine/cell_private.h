@@ -55,18 +55,6 @@ COLD void cell_die(Cell *cell);
 void cell_end_process(Cell *cell);
 /* Call it just before the program ends, whether or not a kernel goes on. */
 void cell_note_end(Cell *cell);
-/* Kills, pauses or resumes the processes of a kernel. */
-void cell_kernel_signal(Cell *cell, CellProcesses processes);
-/* Before a start, takes the address and the image that faults have chosen. */
-void cell_kernel_renew(Cell *cell);
-/* Handle EVENT_SIGNAL, and the HALT of a kernel that goes on. */
-COLD void cell_kernel_on_signal(Cell *cell);
-void cell_kernel_on_halt(Cell *cell);
-/* Accounts for the current input of a kernel whose processes do not run. */
-COLD void cell_kernel_count_input(Cell *cell);
-/* A datagram arrives at a kernel whose processes do not run. Returns the reason
- * to drop it, or NULL. */
-COLD const char *cell_kernel_drops(Cell *cell, Channel channel);
 /* Handle the events of cell_stop() and cell_configure(). */
 bool cell_on_stop(Cell *cell, const Event *event);
 void cell_on_late(Cell *cell, const Event *event);
@@ -111,5 +99,23 @@ bool cell_link_loses(CellLink *link, const NetemConfig *config);
 void cell_links_redraw(Cell *cell);
 void cell_links_free(Cell *cell);
 SimTime cell_explored(Cell *cell, SimTime at, uint64_t seq);
+
+/* What a cell does if its carrier has a kernel, which outlives its
+ * processes. */
+typedef struct CellKernelOps {
+    /* Kills, pauses or resumes the processes of a kernel. */
+    void (*signal)(Cell *cell, CellProcesses processes);
+    /* Before a start, takes the address and the image that faults have
+     * chosen. */
+    void (*renew)(Cell *cell);
+    /* Handle EVENT_SIGNAL, and the HALT of a kernel that goes on. */
+    void (*on_signal)(Cell *cell);
+    void (*on_halt)(Cell *cell);
+    /* Accounts for the current input of a kernel whose processes do not run. */
+    void (*count_input)(Cell *cell);
+    /* A datagram arrives at a kernel whose processes do not run. Returns the
+     * reason to drop it, or NULL. */
+    const char *(*drops)(Cell *cell, Channel channel);
+} CellKernelOps;
 
 #endif

@@ -2,8 +2,8 @@
 /* The world and the checks each have their own copy. */
 #include "sim/engine/waits.h"
 
+#include "sim/carriers/mailbox_words.h"
 #include "sim/engine/tcp.h"
-#include "sim/linux/mailbox.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/scenario/shared_start.h"
 

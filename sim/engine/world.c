@@ -718,10 +718,6 @@ world_new(CellWorld *shared, const Plan *plan, Queue *queue)
         world_requests_read(world);
     }
     world->calm_at = SIM_NEVER;
-    if (shared->scenario->expect.back_within > 0) {
-        world->services = g_new0(WorldService, hosts + 1);
-        world_set_part(world, &world_recovery_part, true);
-    }
     return world;
 }
 

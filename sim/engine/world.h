@@ -80,8 +80,6 @@ void world_replace_plan(World *world, const Plan *plan);
 /* Call it when the run could end at @now. Returns true if it must go on for
  * expect.back_within. The first such call ends the faults. */
 bool world_recovery_awaits(World *world, SimTime now);
-/* Returns true if the time for node @id to come back has run out. */
-bool world_recovery_missed(const World *world, NodeId id);
 /* Returns true if @event of cell 0 is out of date, and must not be handled. */
 bool world_recovery_skips(World *world, const Event *event);
 /* Handles an event of cell 0 and fills in @record, which is borrowed until the

@@ -5,8 +5,8 @@
 #include "nodes/cold.h"
 #include "nodes/host/programs.h"
 #include "nodes/sometimes.h"
+#include "sim/carriers/mailbox_words.h"
 #include "sim/engine/world_private.h"
-#include "sim/linux/mailbox.h"
 
 static void observe_memory(World *world, const Record *record);
 static void observe_config(World *world, const Record *record);

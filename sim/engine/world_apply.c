@@ -66,7 +66,7 @@ step_clock(World *world, Active *active, Cell *cell)
     cell_tell_clock(cell);
     if (cell_runs(cell) && cell->carrier->has_kernel &&
         cell->processes == CELL_PROCESSES_RUNNING) {
-        cell_kernel_signal(cell, CELL_PROCESSES_RUNNING);
+        cell->world->kernels->signal(cell, CELL_PROCESSES_RUNNING);
     }
 }
 

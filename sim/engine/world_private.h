@@ -76,15 +76,6 @@ typedef struct WorldBursts {
     NodeId writer;    /* the node of the latest commit, or 0 */
 } WorldBursts;
 
-/* A node, as expect.back_within sees it. */
-typedef struct WorldService {
-    bool healthy;  /* a health check has succeeded at some time */
-    bool listens;  /* never true for a node with a health check */
-    bool owed;     /* the node was healthy or listened when a fault began */
-    bool finished; /* its command has ended for good, with status 0 */
-    bool back;     /* the node has been seen to work after the faults */
-} WorldService;
-
 /* A part of the world that reads records. Only `observe` is required. */
 typedef struct WorldPart {
     unsigned rank; /* parts with lower ranks get a record first */
@@ -94,6 +85,8 @@ typedef struct WorldPart {
     bool (*holds)(const World *world);
     /* Returns true if the run must not end at @now. */
     bool (*lingers)(World *world, SimTime now);
+    /* A fault begins that disturbs the nodes. */
+    void (*disturbed)(World *world);
     void (*free)(World *world);
 } WorldPart;
 
@@ -115,6 +108,11 @@ typedef struct WorldPlugin {
     /* Adds the parts that the scenario needs. */
     void (*make)(World *world);
     void (*read_requests)(World *world);
+    /* Active.watched of a line has changed. */
+    void (*tell_points)(World *world);
+    /* They do the work of world_points_list() and world_points_text(). */
+    void (*list_points)(World *world);
+    void (*write_points)(const World *world, char *text, size_t size);
     /* Calls world_places_add() for the requests so far. */
     void (*list_places)(World *world);
     /* Begins to replace the images of Active.queued, one by one. */
@@ -158,17 +156,17 @@ struct World {
     bool shares;     /* a shared start waits for the clients */
     bool stirred;    /* see shared_start_awaits_clients() */
     bool drew_early; /* the last step of that start has used the own seed */
-    unsigned held_traffic;  /* of the record that ends this shared start */
-    SimTime held_at;        /* the time of `held_traffic` */
-    WorldService *services; /* by host; NULL without expect.back_within */
-    SimTime end;            /* when the run ends; it may still move */
-    bool over;              /* the run has reached `end` */
-    SimTime calm_at;        /* no line begins from then on; or SIM_NEVER */
-    SimTime recovers_from;  /* when the wait for services began, or 0 */
-    SimTime outage_time;    /* how long outages have extended the run */
-    SimTime outage_end;     /* the planned end of the latest outage */
-    SimTime hosts_at;       /* when the latest EVENT_HOST happens */
-    uint64_t hosts_count;   /* orders the events of the kind EVENT_HOST */
+    unsigned held_traffic; /* of the record that ends this shared start */
+    SimTime held_at;       /* the time of `held_traffic` */
+    struct WorldService *services; /* by host, for expect.back_within */
+    SimTime end;                   /* when the run ends; it may still move */
+    bool over;                     /* the run has reached `end` */
+    SimTime calm_at;       /* no line begins from then on; or SIM_NEVER */
+    SimTime recovers_from; /* when the wait for services began, or 0 */
+    SimTime outage_time;   /* how long outages have extended the run */
+    SimTime outage_end;    /* the planned end of the latest outage */
+    SimTime hosts_at;      /* when the latest EVENT_HOST happens */
+    uint64_t hosts_count;  /* orders the events of the kind EVENT_HOST */
     struct ExchangeLog *exchanges; /* NULL: requests are not read */
     SimTime read_at;               /* the time of their latest record */
     SimTime tests_ended_at;        /* 0 until then, and without `exchanges` */
@@ -251,9 +249,6 @@ bool world_points_watch(World *world, Active *active);
 /* Ends the wait of @active. Returns false if it has not waited, or if its point
  * came after faults.stop. */
 bool world_points_unwatch(World *world, Active *active);
-extern const WorldPart world_points_part;
-/* Tells the kernel that the fault of a call begins, or that it ends. */
-void world_points_tell_call(World *world, Active *active, bool begins);
 
 /* Returns how long after @at a container may still be stopping. */
 SimTime world_orders_grace(const World *world, SimTime at);
@@ -266,7 +261,6 @@ extern const WorldPart world_bursts_part;
 
 /* world_recovery.c */
 void world_recovery_on_fault(World *world, const Fault *fault);
-extern const WorldPart world_recovery_part;
 /* At @at, ends the faults that have an end, and drops the rest of the plan.
  * Returns for how long there have been long outages. */
 SimTime world_recovery_calm(World *world, SimTime at);

@@ -4,7 +4,7 @@
  * end in any order. */
 #include "sim/engine/world_private.h"
 
-#include "sim/linux/mailbox.h"
+#include "sim/carriers/mailbox_words.h"
 #include "sim/scenario/plan_read.h"
 
 static void recompute_node(World *world, Cell *cell);

@@ -4,7 +4,7 @@
  * later. So the times do not depend on the workers. */
 #include "sim/engine/world_private.h"
 
-#include "sim/linux/mailbox.h"
+#include "sim/carriers/mailbox_words.h"
 #include "sim/scenario/scenario_command.h"
 
 static void

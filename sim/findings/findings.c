@@ -5,11 +5,11 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "sim/protocols/commands/command_crashes.h"
+#include "sim/commands/command_crashes.h"
 #include "sim/sweep/database/results_private.h"
 #include "sim/sweep/database/results_symptoms.h"
-#include "sim/tries/tries.h"
 #include "sim/tries/run/try_trial.h"
+#include "sim/tries/tries.h"
 #include "sim/tries/try_limits.h"
 #include "sim/util/json_read.h"
 

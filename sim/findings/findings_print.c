@@ -4,12 +4,12 @@
 #include <string.h>
 
 #include "sim/findings/findings.h"
+#include "sim/linux_util/pattern.h"
 #include "sim/report/report.h"
 #include "sim/requests/reader.h"
 #include "sim/run/run_cost.h"
 #include "sim/tries/judge/try_rules.h"
 #include "sim/util/json_read.h"
-#include "sim/util/pattern.h"
 #include "sim/util/shell_word.h"
 
 #define SUSPECTS_SHOWN 10u

@@ -7,7 +7,7 @@ HOOK_FILES += %D%/seedbed_sqlalchemy.py %D%/seedbed_werkzeug.py
 
 HOOK_FILES += %D%/preload.cjs %D%/runners.cjs %D%/seedbed_runners.py
 
-EXTRA_DIST += $(HOOK_FILES) %D%/hook_names.h %D%/hooks.def %D%/README.md
+EXTRA_DIST += $(HOOK_FILES) %D%/hooks.def %D%/README.md
 
 HOOK_FILES += %D%/rack.rb %D%/http_kernel.ini %D%/http_kernel.php \
 	%D%/SeedbedMockMvc.java %D%/mockmvc.sh %D%/mysql.sql %D%/postgresql.sql

@@ -8,7 +8,7 @@
 #include <sys/stat.h>
 
 #include "sim/image/image_index.h"
-#include "sim/util/bind_index.h"
+#include "sim/linux_util/bind_index.h"
 #include "sim/util/real_clock.h"
 
 #define DEPTH_MAX 6u

@@ -8,8 +8,7 @@
 #ifndef SEEDBED_IMAGE_H
 #define SEEDBED_IMAGE_H
 
-#include <glib.h>
-#include <stdint.h>
+#include "sim/scenario/scenario_image.h"
 
 #define IMAGE_ERROR (g_quark_from_static_string("seedbed-image"))
 
@@ -18,26 +17,6 @@ typedef enum ImageError {
     IMAGE_ERROR_MISSING, /* no source has an image with this name */
     IMAGE_ERROR_CLOSED,  /* the engine is stopped or forbidden */
 } ImageError;
-
-/* A health check. A member that is 0 is not set. Times are nanoseconds. */
-typedef struct ImageHealth {
-    char *command; /* text for a shell, or words (command_words.h) */
-    uint64_t interval, timeout, start_period, start_interval;
-    unsigned retries;
-} ImageHealth;
-
-/* Lists end with NULL. What the configuration lacks is empty, and not NULL. */
-typedef struct Image {
-    char *digest;    /* "sha256:..." */
-    char *reference; /* with the digest */
-    char *folder;    /* has IMAGE_INDEX_FILE, and any files passwd and group */
-    char **entrypoint, **command;
-    char **variables; /* "NAME=VALUE" */
-    char **volumes, **ports;
-    char *user, *workdir, *stop_signal, *created;
-    ImageHealth health;       /* HEALTHCHECK */
-    int64_t certificate_date; /* see certificate_date.h */
-} Image;
 
 /* Returns the image of @reference, which is never freed. On an error, returns
  * NULL and sets @error to one line. The first call may take long. Later ones,

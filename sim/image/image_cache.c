@@ -6,11 +6,11 @@
 #include <string.h>
 
 #include "sim/image/image_index.h"
-#include "sim/util/json_read.h"
 #include "sim/image/image_layer.h"
 #include "sim/image/image_tree.h"
+#include "sim/linux_util/file_cache.h"
 #include "sim/util/command_words.h"
-#include "sim/util/file_cache.h"
+#include "sim/util/json_read.h"
 #include "sim/util/whole_dir.h"
 
 #define CONFIGURATION "config.json"

@@ -12,20 +12,12 @@
 #include "sim/util/real_clock.h"
 #include "sim/util/terminal.h"
 
-static bool quiet;
-
-void
-image_client_quiet(void)
-{
-    quiet = true;
-}
-
 /* Reads the output and the errors of a program from @pipes into @texts, or the
  * output into @file. Returns false and sets errno if a write fails. */
 static bool
 drain(struct pollfd pipes[2], GString *texts[2], FILE *file, const char *what)
 {
-    bool shows = file != NULL && !quiet, good = true;
+    bool shows = file != NULL && !terminal_quiet, good = true;
     bool draws = shows && isatty(STDERR_FILENO);
     uint64_t show_at = real_clock_now() + (draws  ? 0
                                            : file ? SIM_S
@@ -38,7 +30,7 @@ drain(struct pollfd pipes[2], GString *texts[2], FILE *file, const char *what)
                                                    what, ftell(file) / 1000000,
                                                    draws ? "" : "\n");
             show_at = real_clock_now() + (draws ? SIM_S / 5 : 10 * SIM_S);
-        } else if (!quiet && !shows && real_clock_now() >= show_at) {
+        } else if (!terminal_quiet && !shows && real_clock_now() >= show_at) {
             g_printerr("waiting for %s to answer\n", what);
             show_at += 60 * SIM_S;
         }

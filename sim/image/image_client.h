@@ -12,7 +12,5 @@
  * @errors, after "; ". */
 char *image_client_run(const char *command, char **names, const char *file,
                        const char *what, GString *errors);
-/* Hides the progress from now on. */
-void image_client_quiet(void);
 
 #endif

@@ -9,7 +9,7 @@
 
 #include "sim/image/image_cache.h"
 #include "sim/image/image_client.h"
-#include "sim/util/file_cache.h"
+#include "sim/linux_util/file_cache.h"
 #include "sim/util/json_read.h"
 #include "sim/util/whole_dir.h"
 

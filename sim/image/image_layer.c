@@ -30,15 +30,15 @@ typedef struct Pipe {
 struct archive *
 image_layer_reader(bool raw)
 {
-    ImageReader *reader = IMAGE_ARCHIVE(read_new)();
+    ImageReader *reader = LIBARCHIVE(read_new)();
 
-    IMAGE_ARCHIVE(read_support_filter_gzip)(reader);
-    IMAGE_ARCHIVE(read_support_filter_zstd)(reader);
-    IMAGE_ARCHIVE(read_support_filter_xz)(reader);
-    IMAGE_ARCHIVE(read_support_filter_bzip2)(reader);
-    IMAGE_ARCHIVE(read_support_format_empty)(reader);
-    (raw ? IMAGE_ARCHIVE(read_support_format_raw)
-         : IMAGE_ARCHIVE(read_support_format_tar))(reader);
+    LIBARCHIVE(read_support_filter_gzip)(reader);
+    LIBARCHIVE(read_support_filter_zstd)(reader);
+    LIBARCHIVE(read_support_filter_xz)(reader);
+    LIBARCHIVE(read_support_filter_bzip2)(reader);
+    LIBARCHIVE(read_support_format_empty)(reader);
+    (raw ? LIBARCHIVE(read_support_format_raw)
+         : LIBARCHIVE(read_support_format_tar))(reader);
     return reader;
 }
 
@@ -47,15 +47,15 @@ read_pipe(ImageReader *to, void *data, const void **bytes)
 {
     Pipe *pipe = data;
     la_ssize_t size =
-        IMAGE_ARCHIVE(read_data)(pipe->from, pipe->bytes, sizeof pipe->bytes);
+        LIBARCHIVE(read_data)(pipe->from, pipe->bytes, sizeof pipe->bytes);
 
     *bytes = pipe->bytes;
     if (size < 0) {
-        IMAGE_ARCHIVE(set_error)
+        LIBARCHIVE(set_error)
         (to, EIO, "%s",
-         IMAGE_ARCHIVE(error_string)(pipe->from) ?: "it is damaged");
+         LIBARCHIVE(error_string)(pipe->from) ?: "it is damaged");
     } else if ((pipe->size += size) > IMAGE_LAYER_SIZE_MAX) {
-        IMAGE_ARCHIVE(set_error)(to, EFBIG, "it has more than 32 GiB");
+        LIBARCHIVE(set_error)(to, EFBIG, "it has more than 32 GiB");
         size = -1;
     } else if (pipe->checksum != NULL) {
         g_checksum_update(pipe->checksum, pipe->bytes, size);
@@ -70,7 +70,7 @@ read_padded(ImageReader *to, void *data, const void **bytes)
     Pipe *pipe = data;
     la_ssize_t size = read_pipe(to, data, bytes);
 
-    if (size == 0 && !pipe->padded && IMAGE_ARCHIVE(filter_count)(to) == 1) {
+    if (size == 0 && !pipe->padded && LIBARCHIVE(filter_count)(to) == 1) {
         pipe->padded = true;
         size = -pipe->size & (TAR_BLOCK - 1);
         memset(pipe->bytes, 0, (size_t)size);
@@ -86,8 +86,8 @@ attributes_of(struct archive_entry *entry)
     const void *value;
     size_t size;
 
-    IMAGE_ARCHIVE(entry_xattr_reset)(entry);
-    while (IMAGE_ARCHIVE(entry_xattr_next)(entry, &name, &value, &size) ==
+    LIBARCHIVE(entry_xattr_reset)(entry);
+    while (LIBARCHIVE(entry_xattr_next)(entry, &name, &value, &size) ==
            ARCHIVE_OK) {
         size_t name_size = strlen(name) + 1, whole = 2 + name_size + size;
 
@@ -117,10 +117,10 @@ write_content(const char *folder, unsigned number, ImageReader *tar,
     if (fd < 0) {
         return g_strerror(errno);
     }
-    if (IMAGE_ARCHIVE(read_data_into_fd)(tar, fd) != ARCHIVE_OK) {
-        problem = IMAGE_ARCHIVE(errno)(tar) == ENOSPC
+    if (LIBARCHIVE(read_data_into_fd)(tar, fd) != ARCHIVE_OK) {
+        problem = LIBARCHIVE(errno)(tar) == ENOSPC
                       ? "the cache's disk is full"
-                      : IMAGE_ARCHIVE(error_string)(tar) ?: "it is damaged";
+                      : LIBARCHIVE(error_string)(tar) ?: "it is damaged";
     } else if (ftruncate(fd, size) != 0) { /* it may end with a hole */
         problem = g_strerror(errno);
     }
@@ -138,16 +138,15 @@ read_entries(const char *folder, ImageReader *tar, const Pipe *pipe,
 
     /* A name that is not ASCII gives a warning, and keeps its bytes. */
     for (unsigned number = 0;
-         (status = IMAGE_ARCHIVE(read_next_header)(tar, &entry)) ==
-             ARCHIVE_OK ||
+         (status = LIBARCHIVE(read_next_header)(tar, &entry)) == ARCHIVE_OK ||
          status == ARCHIVE_WARN;
          number++) {
-        const char *path = IMAGE_ARCHIVE(entry_pathname)(entry) ?: "";
-        const char *link = IMAGE_ARCHIVE(entry_hardlink)(entry), *problem;
-        const char *target = link ?: IMAGE_ARCHIVE(entry_symlink)(entry) ?: "";
-        mode_t mode = link != NULL ? 0 : IMAGE_ARCHIVE(entry_mode)(entry);
-        int64_t size = S_ISREG(mode) ? IMAGE_ARCHIVE(entry_size)(entry) : 0;
-        int64_t start = IMAGE_ARCHIVE(filter_bytes)(tar, 0);
+        const char *path = LIBARCHIVE(entry_pathname)(entry) ?: "";
+        const char *link = LIBARCHIVE(entry_hardlink)(entry), *problem;
+        const char *target = link ?: LIBARCHIVE(entry_symlink)(entry) ?: "";
+        mode_t mode = link != NULL ? 0 : LIBARCHIVE(entry_mode)(entry);
+        int64_t size = S_ISREG(mode) ? LIBARCHIVE(entry_size)(entry) : 0;
+        int64_t start = LIBARCHIVE(filter_bytes)(tar, 0);
 
         if (size < 0 || (room -= size) < 0) {
             return "its files have more than 32 GiB";
@@ -163,19 +162,19 @@ read_entries(const char *folder, ImageReader *tar, const Pipe *pipe,
             return problem;
         }
         if (pipe->padded && start + size > pipe->size &&
-            IMAGE_ARCHIVE(entry_sparse_count)(entry) == 0) {
+            LIBARCHIVE(entry_sparse_count)(entry) == 0) {
             return "it ends within a file, so it is damaged";
         }
         g_variant_builder_add(
             list, "(^ay^ay@ayuuutx)", path, target, attributes_of(entry), mode,
-            (guint32)IMAGE_ARCHIVE(entry_uid)(entry),
-            (guint32)IMAGE_ARCHIVE(entry_gid)(entry), (guint64)size,
-            (gint64)IMAGE_ARCHIVE(entry_mtime)(entry));
+            (guint32)LIBARCHIVE(entry_uid)(entry),
+            (guint32)LIBARCHIVE(entry_gid)(entry), (guint64)size,
+            (gint64)LIBARCHIVE(entry_mtime)(entry));
     }
     if (status == ARCHIVE_EOF) {
         return NULL;
     }
-    return IMAGE_ARCHIVE(error_string)(tar) ?: "it is damaged";
+    return LIBARCHIVE(error_string)(tar) ?: "it is damaged";
 }
 
 static bool
@@ -195,14 +194,14 @@ fill(const char *folder, const char *digest, ImageReader *from, GError **error)
     pipes[0].from = from;
     pipes[1].from = plain;
     pipes[1].checksum = checksum;
-    if (IMAGE_ARCHIVE(read_open)(plain, pipes, NULL, read_pipe, NULL) ==
+    if (LIBARCHIVE(read_open)(plain, pipes, NULL, read_pipe, NULL) ==
             ARCHIVE_OK &&
-        IMAGE_ARCHIVE(read_next_header)(plain, &(struct archive_entry *){0}) ==
+        LIBARCHIVE(read_next_header)(plain, &(struct archive_entry *){0}) ==
             ARCHIVE_OK) {
-        problem = IMAGE_ARCHIVE(read_open)(tar, pipes + 1, NULL, read_padded,
-                                           NULL) == 0
-                      ? read_entries(folder, tar, pipes + 1, entries)
-                      : IMAGE_ARCHIVE(error_string)(tar);
+        problem =
+            LIBARCHIVE(read_open)(tar, pipes + 1, NULL, read_padded, NULL) == 0
+                ? read_entries(folder, tar, pipes + 1, entries)
+                : LIBARCHIVE(error_string)(tar);
         while (problem == NULL && read_pipe(tar, pipes + 1, &rest) > 0) {
         }
     }

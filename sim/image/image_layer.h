@@ -5,7 +5,7 @@
 #ifndef SEEDBED_IMAGE_LAYER_H
 #define SEEDBED_IMAGE_LAYER_H
 
-#include "sim/image/image_archive.h"
+#include "sim/util/libarchive.h"
 
 #define IMAGE_LAYER_SIZE_MAX    ((int64_t)32 << 30) /* unpacked */
 #define IMAGE_LAYER_ENTRIES_MAX 2000000u            /* also of a whole image */
@@ -16,10 +16,10 @@
 #define IMAGE_LAYER_ENTRY "(ayayayuuutx)"
 
 /* Returns a reader of a tar archive, or of any one file if @raw. It undoes
- * compression, and is not yet open. Call image_archive_load() first. */
+ * compression, and is not yet open. Call libarchive_load() first. */
 struct archive *image_layer_reader(bool raw);
 typedef struct archive ImageReader;
-G_DEFINE_AUTOPTR_CLEANUP_FUNC(ImageReader, IMAGE_ARCHIVE(read_free))
+G_DEFINE_AUTOPTR_CLEANUP_FUNC(ImageReader, LIBARCHIVE(read_free))
 
 /* In these, @folder is the layer's own, and ends with the hexadecimal SHA-256
  * of its tar archive. */

@@ -8,9 +8,9 @@
 #include <string.h>
 
 #include "sim/image/image.h"
-#include "sim/util/json_read.h"
 #include "sim/image/image_layer.h"
-#include "sim/util/file_cache.h"
+#include "sim/linux_util/file_cache.h"
+#include "sim/util/json_read.h"
 
 #define BLOCK         ((size_t)1 << 16)
 #define JSON_MAX      (4 << 20)
@@ -32,16 +32,16 @@ open_reader(const char *path, bool raw, GError **error)
 {
     g_autoptr(ImageReader) reader = NULL;
 
-    if (!image_archive_load(error)) {
+    if (!libarchive_load(error)) {
         return NULL;
     }
     reader = image_layer_reader(raw);
     if (!g_file_test(path, G_FILE_TEST_IS_REGULAR)) {
         g_set_error(error, IMAGE_ERROR, 0, "the file %s is missing", path);
-    } else if (IMAGE_ARCHIVE(read_open_filename)(reader, path, BLOCK) !=
+    } else if (LIBARCHIVE(read_open_filename)(reader, path, BLOCK) !=
                ARCHIVE_OK) {
         g_set_error(error, IMAGE_ERROR, 0, "cannot read %s: %s", path,
-                    IMAGE_ARCHIVE(error_string)(reader));
+                    LIBARCHIVE(error_string)(reader));
     } else {
         return g_steal_pointer(&reader);
     }
@@ -52,15 +52,15 @@ open_reader(const char *path, bool raw, GError **error)
 static char *
 next_entry(ImageReader *reader, struct archive_entry **entry, GError **error)
 {
-    int status = IMAGE_ARCHIVE(read_next_header)(reader, entry);
+    int status = LIBARCHIVE(read_next_header)(reader, entry);
 
     if (status == ARCHIVE_OK || status == ARCHIVE_WARN) {
-        return g_canonicalize_filename(
-            IMAGE_ARCHIVE(entry_pathname)(*entry) ?: "", "/");
+        return g_canonicalize_filename(LIBARCHIVE(entry_pathname)(*entry) ?: "",
+                                       "/");
     }
     if (status != ARCHIVE_EOF) {
         g_set_error(error, IMAGE_ERROR, 0, "the archive is damaged: %s",
-                    IMAGE_ARCHIVE(error_string)(reader) ?: "it ends too early");
+                    LIBARCHIVE(error_string)(reader) ?: "it ends too early");
     }
     return NULL;
 }
@@ -70,9 +70,9 @@ static char *
 text_of_entry(ImageReader *reader, struct archive_entry *entry,
               const char *path)
 {
-    int64_t size = IMAGE_ARCHIVE(entry_size)(entry);
-    const char *hard = IMAGE_ARCHIVE(entry_hardlink)(entry);
-    const char *link = hard ?: IMAGE_ARCHIVE(entry_symlink)(entry);
+    int64_t size = LIBARCHIVE(entry_size)(entry);
+    const char *hard = LIBARCHIVE(entry_hardlink)(entry);
+    const char *link = hard ?: LIBARCHIVE(entry_symlink)(entry);
     g_autofree char *text = NULL;
 
     if (link != NULL) {
@@ -85,7 +85,7 @@ text_of_entry(ImageReader *reader, struct archive_entry *entry,
         return NULL;
     }
     text = g_malloc0((size_t)size + 1);
-    return IMAGE_ARCHIVE(read_data)(reader, text, (size_t)size) == size &&
+    return LIBARCHIVE(read_data)(reader, text, (size_t)size) == size &&
                    strlen(text) == (size_t)size &&
                    strchr("{[", text[strspn(text, " \t\r\n")]) != NULL
                ? g_steal_pointer(&text)
@@ -380,7 +380,7 @@ image_source_unpack(const char *path, const ImageManifest *manifest,
         if ((reader = open_reader(blob, true, error)) == NULL) {
             return false;
         }
-        IMAGE_ARCHIVE(read_next_header)(reader, &(struct archive_entry *){0});
+        LIBARCHIVE(read_next_header)(reader, &(struct archive_entry *){0});
         if (!image_layer_unpack(folders[i], reader, error)) {
             return false;
         }

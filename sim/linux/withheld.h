@@ -9,8 +9,7 @@
 
 #include "sim/linux/compiled_python.h"
 
-#define WITHHELD_MARK   "Seedbed has kept only a hash of this file.\n"
-#define WITHHELD_REASON "the run folder has only a hash of "
+#define WITHHELD_MARK "Seedbed has kept only a hash of this file.\n"
 
 typedef struct Withheld {
     char mark[48];

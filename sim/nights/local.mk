@@ -34,8 +34,3 @@ CLEANFILES += %D%/trend_style.h
 %D%/trend_page.$(OBJEXT): %D%/trend_style.h sim/report/report_assets.h
 
 EXTRA_DIST += %D%/README.md
-
-if LINUX
-libsim_a_SOURCES += %D%/retest_checkout.c
-libsim_a_SOURCES += %D%/retest_finding.c
-endif

@@ -4,7 +4,6 @@
 
 #include <inttypes.h>
 #include <string.h>
-#include <sys/mman.h>
 
 #include "sim/nights/ties.h"
 #include "sim/nights/work_signs.h"
@@ -33,8 +32,7 @@ typedef struct Job {
     const RetestPlan *plan;
     const RetestOptions *options;
     unsigned number;
-    TryRuns *shared;      /* the baseline of several findings, or NULL */
-    TriesProgress *tries; /* of all jobs, in shared memory */
+    void *shared; /* the baseline of several findings, or NULL */
 } Job;
 
 typedef struct Retest {
@@ -64,6 +62,9 @@ typedef struct Attempt {
     uint64_t struck;      /* as in RetestResult */
 } Attempt;
 
+const RetestProjects *retest_projects;
+const RetestFindings *retest_findings;
+
 G_STATIC_ASSERT(FAULT_KIND_COUNT <= 64);
 
 static void take(Retest *self);
@@ -90,13 +91,11 @@ static bool
 show(void *user)
 {
     Retest *self = user;
-    const TriesProgress *tries = self->job.tries;
     g_autoptr(GString) text = g_string_new(NULL);
 
     g_string_printf(text, "%u/%u retested", self->done, self->plans->len);
-    if (tries->total > 0) {
-        g_string_append_printf(text, "  %" PRIu64 "/%" PRIu64 " tries",
-                               tries->done, tries->total);
+    if (retest_findings != NULL) {
+        retest_findings->progress(text);
     }
     sweep_progress_show(
         &self->view,
@@ -138,12 +137,8 @@ start(Retest *self, unsigned first, unsigned end)
     job->plan = &g_array_index(self->plans, RetestPlan, first);
     if (end - first > 1) {
         await_fewer(self, 1);
-        job->shared =
-            retest_finding_runs(job->plan, options_of(job),
-                                MIN(jobs, end - first), show, self, NULL);
-    }
-    if (job->shared != NULL) {
-        job->shared->repeats = true;
+        job->shared = retest_findings->baseline(
+            job->plan, options_of(job), MIN(jobs, end - first), show, self);
     }
     for (unsigned i = first; i < end; i++, job->plan++) {
         await_fewer(self, jobs);
@@ -152,7 +147,7 @@ start(Retest *self, unsigned first, unsigned end)
     }
     if (job->shared != NULL) {
         await_fewer(self, 1);
-        g_clear_pointer(&job->shared, try_runs_free);
+        g_clear_pointer(&job->shared, retest_findings->free);
     }
 }
 
@@ -163,9 +158,9 @@ retest_run(GArray *plans, const RetestOptions *options, bool quiet)
     g_autofree bool *ready = g_new0(bool, plans->len + 1);
     Retest self = {plans, pool_new(options->jobs), .job.options = options};
 
-    self.job.tries = mmap(NULL, sizeof(TriesProgress), PROT_READ | PROT_WRITE,
-                          MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    g_assert(self.job.tries != MAP_FAILED);
+    if (retest_findings != NULL) {
+        retest_findings->begin();
+    }
     sweep_progress_init(&self.view, quiet, false);
     self.view.last = -1; /* a terminal gets the line at once */
     /* All programs are pinned before the first run. */
@@ -177,7 +172,7 @@ retest_run(GArray *plans, const RetestOptions *options, bool quiet)
     }
     for (unsigned i = 0, end = 1; i < plans->len; i = end++) {
         while (ready[i] && ready[end] && all[i].finding && all[end].finding &&
-               retest_finding_shares(&all[i], &all[end])) {
+               retest_findings->shares(&all[i], &all[end])) {
             end++;
         }
         if (ready[i]) {
@@ -186,7 +181,6 @@ retest_run(GArray *plans, const RetestOptions *options, bool quiet)
     }
     await_fewer(&self, 1);
     sweep_progress_clear(&self.view);
-    munmap(self.job.tries, sizeof(TriesProgress));
     pool_free(self.pool);
 }
 
@@ -291,7 +285,7 @@ try_plan(void *data, GByteArray *reply)
     if (job->plan->finding != NULL) {
         g_autofree char *out = out_of(job);
 
-        retest_finding(job->plan, run, job->shared, out, job->tries, result);
+        retest_findings->judge(job->plan, run, job->shared, out, result);
     } else {
         try_seeds(job, &run, &attempt);
     }

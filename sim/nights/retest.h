@@ -10,8 +10,6 @@
 
 #include "sim/run/run_folder.h"
 #include "sim/run/signature.h"
-#include "sim/tries/run/try_runs.h"
-#include "sim/tries/tries.h"
 
 #define RETEST_FILE       "retest.json"
 #define RETEST_UNFINISHED "the retest is unfinished"
@@ -97,26 +95,12 @@ bool retest_endangers(const GArray *plans, const char *out);
 /* Sets `sets` and `program` of @plan, which has a folder. If it cannot be run,
  * sets its result and returns false. */
 bool retest_choose_code(RetestPlan *plan, const RetestOptions *options);
-/* Sets `checkout`, `today` and `settings` of @plan, whose scenario @old is of a
- * Compose project. @sets are those of the retest, and may be NULL. */
-void retest_checkout(RetestPlan *plan, const Scenario *old, char **sets);
 /* Adds the --set options that give @old the programs, companions and scripts of
  * @today. If @today lacks a group of nodes, returns false and sets @error. */
 bool retest_today_sets(GStrvBuilder *sets, const Scenario *old,
                        const Scenario *today, GError **error);
 /* Runs @plans, and fills in their results. Shows progress unless @quiet. */
 void retest_run(GArray *plans, const RetestOptions *options, bool quiet);
-/* Returns true if two findings have the same baseline today. */
-bool retest_finding_shares(const RetestPlan *one, const RetestPlan *other);
-/* Runs the baseline of the finding @plan, like try_runs_new(). */
-TryRuns *retest_finding_runs(const RetestPlan *plan, RunOptions run,
-                             unsigned jobs, TryRunsGoOn go_on, void *user,
-                             GError **error);
-/* Judges @plan, which is a finding, with the @shared baseline or else its own.
- * If it is still there and @out is not NULL, writes its run folder there. */
-void retest_finding(const RetestPlan *plan, RunOptions run, TryRuns *shared,
-                    const char *out, TriesProgress *progress,
-                    RetestResult *result);
 /* Returns "passes", "fails" and so on, as in RETEST_FILE. */
 const char *retest_outcome_name(RetestOutcome outcome);
 /* Returns the exit code: 1 if a plan fails, else 254 if one cannot be run, else
@@ -133,8 +117,36 @@ char *retest_json(const GArray *plans, const RetestOptions *options,
                   const char *reason);
 char *retest_junit(const GArray *plans, const RetestOptions *options,
                    const char *reason);
-/* Adds the --set options to @plan that replace the stored copies among the
- * declared files of @scenario with today's files. */
-void retest_today_files(RetestPlan *plan, const Scenario *scenario);
+
+/* Finds today's code for plans with Linux programs. */
+typedef struct RetestProjects {
+    /* Sets `checkout`, `today` and `settings` of @plan, whose scenario @old is
+     * of a Compose project. @sets are those of the retest, and may be NULL. */
+    void (*checkout)(RetestPlan *plan, const Scenario *old, char **sets);
+    /* Adds the --set options to @plan that replace the stored copies among the
+     * declared files of @scenario with today's files. */
+    void (*files)(RetestPlan *plan, const Scenario *scenario);
+} RetestProjects;
+
+/* Judges the plans that are findings of `seedbed test`. */
+typedef struct RetestFindings {
+    /* Returns true if two findings have the same baseline today. */
+    bool (*shares)(const RetestPlan *one, const RetestPlan *other);
+    /* Runs that baseline for @jobs. Returns NULL on an error. */
+    void *(*baseline)(const RetestPlan *plan, RunOptions run, unsigned jobs,
+                      bool (*go_on)(void *user), void *user);
+    void (*free)(void *baseline);
+    /* @baseline may be NULL. If the finding is still there and @out is not
+     * NULL, writes its run folder there. */
+    void (*judge)(const RetestPlan *plan, RunOptions run, void *baseline,
+                  const char *out, RetestResult *result);
+    /* Appends the progress of all jobs that were started after `begin`. */
+    void (*progress)(GString *text);
+    void (*begin)(void);
+} RetestFindings;
+
+/* Plugins set them before main(). Each may be NULL. */
+extern const RetestProjects *retest_projects;
+extern const RetestFindings *retest_findings;
 
 #endif

@@ -6,8 +6,9 @@
 
 #include "sim/nights/retest.h"
 #include "sim/nights/subfolders.h"
+#include "sim/run/capsule.h"
 #include "sim/scenario/scenario_script.h"
-#include "sim/tries/tries.h"
+#include "sim/scenario/scenario_source.h"
 #include "sim/util/json_read.h"
 #include "sim/util/json_text.h"
 
@@ -95,9 +96,8 @@ add_plan(GArray *plans, const char *path)
                       : "this link leads nowhere, so plans may be missing; "
                         "restore its target, or delete the link",
                   sizeof(plan.result.message));
-    } else if (subfolders_has(path, TRIES_FINDING_FILE)) {
-        g_autofree char *file =
-            g_build_filename(path, TRIES_FINDING_FILE, NULL);
+    } else if (subfolders_has(path, CAPSULE_FINDING)) {
+        g_autofree char *file = g_build_filename(path, CAPSULE_FINDING, NULL);
 
         plan.finding = json_text_load(file, NULL) ?: json_parser_new();
         g_free(plan.folder->signature);
@@ -225,15 +225,17 @@ retest_choose_code(RetestPlan *plan, const RetestOptions *options)
     for (char **set = options->sets; set != NULL && *set != NULL; set++) {
         g_strv_builder_add(sets, *set);
     }
-    if (options->today != NULL) {
+    if (plan->finding != NULL && retest_findings == NULL) {
+        g_set_error(&error, RUN_ERROR, 0, SCENARIO_FOUND_TEST, plan->path);
+    } else if (options->today != NULL) {
         retest_today_sets(sets, old ?: options->today, options->today, &error);
-    } else if (old != NULL && old->containers) {
-        retest_checkout(plan, old, options->sets);
+    } else if (old != NULL && old->containers && retest_projects != NULL) {
+        retest_projects->checkout(plan, old, options->sets);
     }
     plan->sets = g_strv_builder_end(sets);
     scenario = error == NULL ? load(plan, &error) : NULL;
     if (scenario != NULL && scenario->expect.commands && plan->today == NULL) {
-        retest_today_files(plan, scenario);
+        retest_projects->files(plan, scenario);
         scenario_free(scenario);
         scenario = load(plan, &error);
     }

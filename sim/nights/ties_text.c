@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Ties as a file of a run folder, and in words. */
-#include "sim/containers/exchange_log.h"
 #include "sim/nights/ties.h"
 #include "sim/util/json_read.h"
 #include "sim/util/json_text.h"
@@ -68,8 +67,9 @@ char *
 ties_words(const Tie *tie, const Scenario *scenario)
 {
     g_assert(tie->place.host != 0);
-    return g_strdup_printf(
-        "%s \"%s\" by %s (occurrence %u of %u)",
-        tie->place.before ? "before" : "after", tie->place.point,
-        exchange_log_host(scenario, tie->place.host), tie->occurrence, tie->of);
+    return g_strdup_printf("%s \"%s\" by %s (occurrence %u of %u)",
+                           tie->place.before ? "before" : "after",
+                           tie->place.point,
+                           scenario_host_name(scenario, tie->place.host),
+                           tie->occurrence, tie->of);
 }

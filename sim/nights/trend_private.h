@@ -103,4 +103,11 @@ void trend_table(const TrendPage *page);
  * has none or is NULL. The caller owns the text, which needs no escaping. */
 char *trend_page_link(const TrendPage *page, const char *folder);
 
+/* Adds the troubles of the test @name in @folder to @night. On an error,
+ * returns false and sets @error. A plugin sets it before main(); may be
+ * NULL. */
+typedef bool (*TrendReadTest)(TrendNight *night, const char *folder,
+                              const char *name, GError **error);
+extern TrendReadTest trend_read_test;
+
 #endif

@@ -6,10 +6,10 @@
 
 #include "nodes/declared/catalog.h"
 #include "nodes/platform/platform.h"
-#include "sim/findings/findings.h"
 #include "sim/nights/subfolders.h"
 #include "sim/nights/trend_private.h"
 #include "sim/scenario/catalogue.h"
+#include "sim/scenario/scenario_source.h"
 #include "sim/sweep/database/results_points.h"
 #include "sim/sweep/merge/merge_part.h"
 #include "sim/sweep/database/results_private.h"
@@ -109,28 +109,18 @@ name_of(const MergePart *part)
                                     : g_strdup_printf("%s (%s)", name, file);
 }
 
-/* Tries are not drawn, so their findings have no rate to follow. */
+TrendReadTest trend_read_test;
+
 static bool
 read_test(const Reading *reading, GError **error)
 {
-    g_autoptr(Findings) test =
-        findings_read(reading->part->folder, NULL, error);
-    const char *name = reading->scenario->name;
-
-    for (unsigned i = 0; test != NULL && i < test->all->len; i++) {
-        const Finding *one = &g_array_index(test->all, Finding, i);
-
-        if (one->fails && !one->random) {
-            trend_trouble(reading->night,
-                          one->path ? shell_word_replay_anywhere(one->path)
-                                    : NULL,
-                          "%s: %s %s", name, one->what, one->cause);
-        }
+    if (trend_read_test == NULL) {
+        g_set_error(error, RUN_ERROR, 0, SCENARIO_FOUND_TEST,
+                    reading->part->folder);
+        return false;
     }
-    if (test != NULL && test->unknown != NULL) {
-        trend_trouble(reading->night, NULL, "%s: %s", name, test->unknown);
-    }
-    return test != NULL;
+    return trend_read_test(reading->night, reading->part->folder,
+                           reading->scenario->name, error);
 }
 
 static void

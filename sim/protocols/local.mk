@@ -1,9 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 libsim_a_SOURCES += %D%/companion_table.c
 include sim/protocols/broker/local.mk
-if LINUX
-include sim/protocols/commands/local.mk
-endif
 include sim/protocols/membership/cluster/local.mk
 include sim/protocols/services/counter/local.mk
 include sim/protocols/services/declared/local.mk

@@ -6,7 +6,7 @@
 #include <glib.h>
 #include <string.h>
 
-#include "sim/util/pattern.h"
+#include "sim/linux_util/pattern.h"
 
 /* A member such as "error": null speaks of no error. */
 #define NO_EMPTY                                                               \

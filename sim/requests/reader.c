@@ -316,19 +316,3 @@ reader_take_text(Slice *bytes)
 
     return reader_take(bytes, size + 1).size > size ? text : "";
 }
-
-bool
-reader_is_among(const char *word, const char *words)
-{
-    size_t size = strlen(word);
-
-    while (*words != '\0') {
-        size_t own = (size_t)(strchrnul(words, ' ') - words);
-
-        if (own == size && g_ascii_strncasecmp(word, words, size) == 0) {
-            return true;
-        }
-        words += own + (words[own] == ' ');
-    }
-    return false;
-}

@@ -7,6 +7,7 @@
 #include <stdbool.h>
 
 #include "nodes/bytes.h"
+#include "sim/util/word_list.h"
 
 #define READER_TITLE_SIZE   120u
 #define READER_NAME_SIZE    240u
@@ -150,6 +151,6 @@ uint64_t reader_take_little(Slice *bytes, size_t size);
 /* The text is borrowed from @bytes. It is "" if the NUL is missing. */
 const char *reader_take_text(Slice *bytes);
 /* Returns true if @word is among the @words, which have a space between. */
-bool reader_is_among(const char *word, const char *words);
+#define reader_is_among(word, words) word_list_has(word, words)
 
 #endif

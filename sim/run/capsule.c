@@ -7,12 +7,11 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "sim/hooks/hook_names.h"
 #include "sim/metrics/charts/charts.h"
 #include "sim/report/report.h"
-#include "sim/run/commands/host_files.h"
-#include "sim/run/node_files.h"
+#include "sim/run/run_host_files.h"
 #include "sim/run/stored_code.h"
+#include "sim/scenario/hook_names.h"
 #include "sim/scenario/scenario_input.h"
 #include "sim/scenario/scenario_script.h"
 #include "sim/scenario/scenario_source.h"
@@ -235,7 +234,9 @@ write_inputs(const Scenario *scenario, const char *folder, GError **error)
     inside.clients = groups;
     inside.groups =
         scenario->groups == &scenario->plain ? &inside.plain : nodes;
-    host_files_rename(&inside, scenario, folder, lists);
+    if (run_host_files != NULL) {
+        run_host_files->rename(&inside, scenario, folder, lists);
+    }
     for (StoredCodePart part = 0; part < STORED_CODE_PARTS; part++) {
         char *file = lost_original(scenario, part);
 

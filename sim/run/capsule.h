@@ -9,6 +9,8 @@
 /* Has the `file` of a Compose project, the `sets` with which it was read, and
  * the current `folder`. */
 #define CAPSULE_SOURCE "source.json"
+/* Marks the run folder of a finding of `seedbed test`. */
+#define CAPSULE_FINDING "finding.json"
 
 /* Writes scenario.yaml, plan.yaml, the data files that they name, crash.txt
  * and run.json into @folder, and fills in the hashes of @result. A failed run

@@ -38,26 +38,11 @@ libsim_a_SOURCES += %D%/stall_blame.c %D%/stall_period.c %D%/stall_trial.c %D%/s
 libsim_a_SOURCES += %D%/stall_output.c %D%/stall_output.h %D%/stall_talk.c %D%/stall_waiters.c
 libsim_a_SOURCES += %D%/stored_code.c %D%/stored_code.h
 libsim_a_SOURCES += %D%/stored_files.c %D%/stored_files.h
+libsim_a_SOURCES += %D%/run_snapshots.h
+libsim_a_SOURCES += %D%/command_outcome.h
+libsim_a_SOURCES += %D%/run_host_files.h
 
 # They deal with the real machine.
 HOST_FILES += %D%/run_engine %D%/stored_files
-HOST_FILES += %D%/run_branch %D%/run_slot %D%/run_snapshots
 
 EXTRA_DIST += %D%/README.md
-
-if LINUX
-libsim_a_SOURCES += %D%/commands/declared_tree.c %D%/commands/declared_tree.h
-libsim_a_SOURCES += %D%/commands/damaged_files.c %D%/commands/damaged_files.h
-libsim_a_SOURCES += %D%/commands/explanation.c %D%/commands/explanation.h
-libsim_a_SOURCES += %D%/commands/hang.c %D%/commands/hang.h
-libsim_a_SOURCES += %D%/commands/host_files.c %D%/commands/host_files.h
-libsim_a_SOURCES += %D%/commands/last_words.c %D%/commands/last_words.h
-libsim_a_SOURCES += %D%/node_files.c %D%/node_files.h
-libsim_a_SOURCES += %D%/visit.c %D%/visit.h
-libsim_a_SOURCES += %D%/run_branch.c %D%/run_branch.h
-libsim_a_SOURCES += %D%/run_slot.c %D%/run_slot.h
-libsim_a_SOURCES += %D%/run_snapshots.c %D%/run_snapshots.h
-libsim_a_SOURCES += %D%/linux/run_recovery.c %D%/linux/run_recovery.h
-libsim_a_SOURCES += %D%/linux/run_plugin.c
-libsim_a_SOURCES += %D%/linux/run_health.c %D%/linux/run_health.h
-endif

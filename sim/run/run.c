@@ -10,14 +10,13 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include "sim/linux/mailbox.h"
 #include "sim/protocols/external/external_companion.h"
 #include "sim/run/capsule.h"
-#include "sim/run/commands/host_files.h"
-#include "sim/run/node_files.h"
 #include "sim/run/run_baseline.h"
 #include "sim/run/run_child.h"
 #include "sim/run/run_files.h"
+#include "sim/run/run_host_files.h"
+#include "sim/run/run_observer.h"
 #include "sim/run/stall_trial.h"
 #include "sim/run/stall_watch.h"
 #include "sim/run/stored_code.h"
@@ -67,7 +66,9 @@ run_scenario(const RunOptions *options, RunResult *result, GError **error)
         return RUN_BAD_ARGUMENTS;
     }
     end = scenario_waits_end_criteria(scenario);
-    host_files_prepare(scenario);
+    if (run_host_files != NULL) {
+        run_host_files->prepare(scenario);
+    }
     if (!stored_files_check(scenario, error) ||
         !external_companion_use(scenario, error) ||
         !criteria_read(&scenario->expect, error) ||
@@ -88,7 +89,8 @@ run_scenario(const RunOptions *options, RunResult *result, GError **error)
                      ? g_strdup(options->out)
                      : g_strdup_printf("out/%s/%" PRIu64, scenario->name,
                                        options->seed);
-        dir = host_files_check(scenario, folder, error)
+        dir = run_host_files == NULL ||
+                      run_host_files->check(scenario, folder, error)
                   ? whole_dir_new(folder, "run.json", error)
                   : NULL;
         if (dir == NULL) {
@@ -197,8 +199,7 @@ explain_stall(const RunBody *first)
     }
     /* A connection that was refused well before a stall does not explain it. */
     for (const CommandRefusal *row = kept; row->host != 0; row++) {
-        if (row->kind != MAILBOX_REFUSAL_CONNECTION ||
-            row->at + SIM_S >= stall->from) {
+        if (!row->is_connection || row->at + SIM_S >= stall->from) {
             *kept++ = *row;
         }
     }
@@ -214,7 +215,8 @@ keep_files(const RunBody *first, GError **error)
     RunOptions options;
 
     if (first->folder == NULL || !first->result->went_on ||
-        first->result->interrupted || !node_files_are_kept(first->scenario)) {
+        first->result->interrupted ||
+        !run_observer_plugin->keeps_files(first->scenario)) {
         return true;
     }
     options = run_baseline_options(first->options);

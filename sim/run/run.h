@@ -9,14 +9,12 @@
 #include <glib.h>
 
 #include "sim/carriers/debugger.h"
-#include "sim/metrics/coverage.h"
 #include "sim/checks/criteria.h"
+#include "sim/engine/engine.h"
+#include "sim/metrics/coverage.h"
 #include "sim/metrics/metrics.h"
 #include "sim/metrics/rare_facts.h"
-#include "sim/engine/engine.h"
-#include "sim/protocols/commands/command_outcome.h"
-#include "sim/protocols/commands/command_refusals.h"
-#include "sim/run/commands/last_words.h"
+#include "sim/run/command_outcome.h"
 #include "sim/run/known_failures.h"
 #include "sim/scenario/mutation.h"
 #include "sim/scenario/scenario_name.h"

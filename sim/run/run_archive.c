@@ -7,13 +7,12 @@
 #include <errno.h>
 #include <gio/gio.h>
 
-#include "sim/image/image_archive.h"
-#include "sim/image/image_cache.h"
 #include "sim/run/capsule.h"
-#include "sim/run/commands/host_files.h"
+#include "sim/run/run_host_files.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/util/build_id.h"
 #include "sim/util/git_ignore.h"
+#include "sim/util/libarchive.h"
 #include "sim/util/untar.h"
 #include "sim/util/whole_dir.h"
 #include "sim/util/whole_file.h"
@@ -76,20 +75,20 @@ add(Packing *self, const char *path, const char *above)
                                  self->no_secrets, is_output);
         status.st_size = (off_t)g_bytes_get_size(bytes);
     }
-    entry = IMAGE_ARCHIVE(entry_new)();
-    IMAGE_ARCHIVE(entry_copy_stat)(entry, &status);
-    IMAGE_ARCHIVE(entry_copy_pathname)(entry, name);
-    IMAGE_ARCHIVE(entry_copy_symlink)(entry, target);
-    good = (IMAGE_ARCHIVE(write_header)(self->tar, entry) >= ARCHIVE_WARN);
+    entry = LIBARCHIVE(entry_new)();
+    LIBARCHIVE(entry_copy_stat)(entry, &status);
+    LIBARCHIVE(entry_copy_pathname)(entry, name);
+    LIBARCHIVE(entry_copy_symlink)(entry, target);
+    good = (LIBARCHIVE(write_header)(self->tar, entry) >= ARCHIVE_WARN);
     for (ssize_t at = 0, count = 0; good && file && at < status.st_size;
          at += count) {
-        count = IMAGE_ARCHIVE(write_data)(
+        count = LIBARCHIVE(write_data)(
             self->tar, (const char *)g_bytes_get_data(bytes, NULL) + at,
             (size_t)(status.st_size - at));
         good = count > 0;
     }
     good = good || fail(self, path);
-    IMAGE_ARCHIVE(entry_free)(entry);
+    LIBARCHIVE(entry_free)(entry);
     for (const char *one;
          good && entries && (one = g_dir_read_name(entries));) {
         g_autofree char *inner = g_build_filename(path, one, NULL);
@@ -104,8 +103,9 @@ add(Packing *self, const char *path, const char *above)
 static bool
 add_image(Packing *self, const char *reference, const char *top)
 {
-    const Image *image = image_get(reference, self->error);
-    g_auto(GStrv) layers = image != NULL ? image_cache_layers(image) : NULL;
+    const Image *image = scenario_images->get(reference, self->error);
+    g_auto(GStrv) layers =
+        image != NULL ? scenario_images->layers(image) : NULL;
     g_autofree char *place = g_build_filename(top, IMAGES, NULL);
     g_autofree char *below = g_build_filename(place, "layers", NULL);
     bool good = image != NULL && add(self, image->folder, place);
@@ -143,7 +143,7 @@ run_archive_write(const RunFolder *folder, bool images, bool no_secrets,
         g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     mode_t usual = umask(077); /* until all files are known to be public */
     WholeFile *file =
-        image_archive_load(error) ? whole_file_new(path, error) : NULL;
+        libarchive_load(error) ? whole_file_new(path, error) : NULL;
     Packing self = {NULL, 0666 & ~usual, no_secrets, has_history, names, error};
     struct stat status;
     bool good;
@@ -155,15 +155,15 @@ run_archive_write(const RunFolder *folder, bool images, bool no_secrets,
     }
     g_assert(real != NULL);
     fd = fileno(whole_file_stream(file));
-    self.tar = IMAGE_ARCHIVE(write_new)();
-    IMAGE_ARCHIVE(write_set_format_gnutar)(self.tar);
-    IMAGE_ARCHIVE(write_add_filter_gzip)(self.tar);
-    IMAGE_ARCHIVE(write_set_options)(self.tar, "compression-level=3");
-    IMAGE_ARCHIVE(write_open_fd)(self.tar, fd);
+    self.tar = LIBARCHIVE(write_new)();
+    LIBARCHIVE(write_set_format_gnutar)(self.tar);
+    LIBARCHIVE(write_add_filter_gzip)(self.tar);
+    LIBARCHIVE(write_set_options)(self.tar, "compression-level=3");
+    LIBARCHIVE(write_open_fd)(self.tar, fd);
     good = add(&self, real, "") &&
            (!images || add_images(&self, folder, strrchr(real, '/') + 1)) &&
-           (IMAGE_ARCHIVE(write_close)(self.tar) == 0 || fail(&self, real));
-    IMAGE_ARCHIVE(write_free)(self.tar);
+           (LIBARCHIVE(write_close)(self.tar) == 0 || fail(&self, real));
+    LIBARCHIVE(write_free)(self.tar);
     if (fstat(fd, &status) == 0 && S_ISREG(status.st_mode)) {
         (void)fchmod(fd, self.mode); /* a device keeps its mode */
     }
@@ -234,13 +234,14 @@ run_archive_use_images(const char *path)
     g_autofree char *folder = g_canonicalize_filename(path, NULL);
     struct stat status;
 
-    for (; *folder != '\0'; *strrchr(folder, '/') = '\0') {
+    for (; scenario_images != NULL && *folder != '\0';
+         *strrchr(folder, '/') = '\0') {
         g_autofree char *images = g_build_filename(folder, IMAGES, NULL);
 
         /* Anybody could have put it into a folder such as /tmp. */
         if (stat(folder, &status) == 0 && (status.st_mode & S_ISVTX) == 0 &&
             g_file_test(images, G_FILE_TEST_IS_DIR)) {
-            image_cache_borrow(images);
+            scenario_images->borrow(images);
         }
     }
 }

@@ -37,7 +37,7 @@ run_child_judge(RunBody *work, GError **error)
 
     options.files_since = options.files_since ?: real_clock_date();
     work->options = &options;
-    if (run_snapshots_try(work, &status)) {
+    if (options.snapshots != NULL && run_snapshots_ops->resume(work, &status)) {
         return status;
     }
     if (options.no_fork) {
@@ -247,4 +247,23 @@ run_here_redraw(RunHere *here, const RunRedraw *redraw, RunResult *result)
     g_clear_error(&error);
     crash_box_free(work.box);
     return status < RUN_BAD_ARGUMENTS;
+}
+
+const RunSnapshotOps *run_snapshots_ops;
+
+RunSnapshots *
+run_snapshots_new(const Scenario *scenario, const RunOptions *options,
+                  unsigned jobs, unsigned variants)
+{
+    return scenario->expect.commands
+               ? run_snapshots_ops->make(scenario, options, jobs, variants)
+               : NULL;
+}
+
+void
+run_snapshots_free(RunSnapshots *snapshots)
+{
+    if (snapshots != NULL) {
+        run_snapshots_ops->free(snapshots);
+    }
 }

@@ -6,8 +6,8 @@
 #include <inttypes.h>
 
 #include "sim/carriers/diversion.h"
+#include "sim/carriers/mailbox_words.h"
 #include "sim/companion/trace_words.h"
-#include "sim/linux/mailbox.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/util/real_clock.h"
 #include "sim/util/terminal.h"

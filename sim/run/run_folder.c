@@ -9,7 +9,7 @@
 
 #include "sim/protocols/external/external_companion.h"
 #include "sim/run/capsule.h"
-#include "sim/run/commands/host_files.h"
+#include "sim/run/run_host_files.h"
 #include "sim/run/signature.h"
 #include "sim/run/stored_files.h"
 #include "sim/util/build_id.h"
@@ -99,7 +99,10 @@ run_folder_load(const char *path, const char *program, GError **error)
                     program);
         return NULL;
     }
-    folder->host_changes = host_files_load(path, &folder->host_changed);
+    folder->host_changes =
+        run_host_files != NULL
+            ? run_host_files->load(path, &folder->host_changed)
+            : g_new0(char *, 1);
     /* A scenario or a companion that cannot be used is no error yet, because
      * stored traces can be read without them. Repeating the run reports it. */
     scenario = run_folder_scenario(folder, NULL);

@@ -202,12 +202,12 @@ json_refusals(JsonBuilder *json, const CommandRefusal *row)
     json_text_array(json, "refusals");
     for (; row->host != 0; row++) {
         json_builder_begin_object(json);
-        MEMBER("kind", string, command_refusals_label(row));
+        MEMBER("kind", string, row->label);
         MEMBER("what", string, row->what);
         MEMBER("node", int, row->host);
         MEMBER("program", string, row->program);
         MEMBER("at_ns", int, (gint64)row->at);
-        MEMBER("hint", string, command_refusals_hint(row));
+        MEMBER("hint", string, row->hint);
         json_builder_end_object(json);
     }
     json_builder_end_array(json);

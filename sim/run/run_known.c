@@ -2,8 +2,7 @@
 /* A run of a sweep writes no output.txt, so printed lines stay in memory. */
 #include "sim/run/run_known.h"
 
-#include "sim/protocols/commands/command_checks.h"
-#include "sim/protocols/commands/command_crashes.h"
+#include "sim/run/run_observer.h"
 #include "sim/run/signature.h"
 #include "sim/trace/trace_probe.h"
 
@@ -112,7 +111,9 @@ static bool
 fits(const RunKnown *known, const KnownFailure *entry, const char *signature,
      const RunViolation *failure)
 {
-    const GArray *aliases = command_checks_aliases(known->checks);
+    const GArray *aliases = run_observer_plugin
+                                ? run_observer_plugin->aliases(known->checks)
+                                : NULL;
     bool found = known_failures_match(entry, signature, failure->message, NULL);
 
     for (unsigned i = 0; !found && aliases != NULL && i < aliases->len; i++) {

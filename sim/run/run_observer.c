@@ -11,6 +11,7 @@
 #include "sim/engine/client_program.h"
 #include "sim/protocols/scripts/script_checks.h"
 #include "sim/protocols/external/external_companion.h"
+#include "sim/run/run_host_files.h"
 #include "sim/run/run_interrupt.h"
 #include "sim/run/run_observer_private.h"
 #include "sim/scenario/scenario_command.h"
@@ -39,6 +40,7 @@ COLD static void on_refusal(RunObserver *observer, NodeId id,
 static bool go_on(void *observer);
 
 const RunPlugin *run_observer_plugin;
+const RunHostFiles *run_host_files;
 
 bool
 run_observer_see(void *user, const Record *record)

@@ -14,9 +14,14 @@ typedef struct RunPlugin {
     __typeof__(((EngineConfig *)NULL)->command_carrier) carrier;
     void (*make)(RunObserver *observer);
     /* Follows all other observers. @good is false after a violation. Returns
- * false to end the run without one. */
+     * false to end the run without one. */
     bool (*observe)(RunObserver *observer, const Record *record, bool good);
     bool (*has_finished)(const Checks *checks, NodeId client);
+    /* Returns the CommandAlias of violations so far, or NULL. Borrowed. */
+    const GArray *(*aliases)(const Checks *checks);
+    /* Appends lines with @name that say what the processes of @id wait for. */
+    void (*write_waits)(World *world, NodeId id, SimTime now, const char *name,
+                        GString *out);
     /* Comes before checks_finish(). */
     void (*judge)(RunObserver *observer, RunResult *result);
     /* Tells the checks and @result what the run has left out. */
@@ -30,6 +35,8 @@ typedef struct RunPlugin {
     bool (*visit)(const RunOptions *options, const Scenario *scenario,
                   Engine *engine, RunResult *result, const char *folder,
                   GError **error);
+    /* Returns true if `visit` copies files out of the nodes. */
+    bool (*keeps_files)(const Scenario *scenario);
 } RunPlugin;
 
 /* A plugin sets it before main(). May be NULL. */

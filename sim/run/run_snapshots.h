@@ -17,8 +17,6 @@
 /* The environment variable for the memory of all snapshots of a verb. */
 #define RUN_SNAPSHOTS_MEMORY "SEEDBED_SNAPSHOT_MEMORY"
 
-/* Returns false and sets @error if that variable is no size. */
-bool run_snapshots_check(GError **error);
 /* Starts processes that keep the snapshots for this one and its children, of
  * which @jobs (0: one for each core) may run at once. @variants is the number
  * of scenarios between which runs alternate. Call it after files are pinned.
@@ -29,8 +27,18 @@ RunSnapshots *run_snapshots_new(const Scenario *scenario,
 /* Warns on standard error if memory was lacking. @snapshots may be NULL. */
 void run_snapshots_free(RunSnapshots *snapshots);
 
-/* Carries out @work, and sets *@status to its verdict. Returns false if the
- * caller must run it from the beginning instead. */
-bool run_snapshots_try(const RunBody *work, int *status);
+typedef struct RunSnapshotOps {
+    /* Returns false and sets @error if RUN_SNAPSHOTS_MEMORY is no size. */
+    bool (*check)(GError **error);
+    /* Carries out @work, and sets *@status to its verdict. Returns false if the
+     * caller must run it from the beginning instead. */
+    bool (*resume)(const RunBody *work, int *status);
+    RunSnapshots *(*make)(const Scenario *scenario, const RunOptions *options,
+                          unsigned jobs, unsigned variants);
+    void (*free)(RunSnapshots *snapshots);
+} RunSnapshotOps;
+
+/* A plugin sets it before main(). May be NULL. */
+extern const RunSnapshotOps *run_snapshots_ops;
 
 #endif

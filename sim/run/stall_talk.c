@@ -8,8 +8,7 @@
 #include "nodes/ports.h"
 #include "sim/capture/frames.h"
 #include "sim/engine/tcp.h"
-#include "sim/containers/world_visit.h"
-#include "sim/protocols/commands/commands_companion.h"
+#include "sim/run/run_observer.h"
 #include "sim/trace/first_words.h"
 
 static void
@@ -138,26 +137,6 @@ by_interest(const void *left, const void *right, void *writer)
                ?: memcmp(one, other, offsetof(StallTalk, count));
 }
 
-/* Writes what the processes of @id wait for. It must not be paused. */
-static void
-put_processes(const Stall *stall, GString *out, NodeId id)
-{
-    const Record *answer =
-        world_visit_ask(engine_leave(stall->engine), id, stall->now);
-    char words[200];
-
-    for (unsigned i = 0, shown = 0; answer && i < answer->fx->count; i++) {
-        const Effect *one = &answer->fx->items[i];
-
-        if (one->kind == EFFECT_PROBE && one->probe.id == MAILBOX_PROBE_WAIT &&
-            shown++ < 2) {
-            commands_companion_copy(words, sizeof words, record_payload(one));
-            g_string_append_printf(out, "%-9s %s\n", stall_name(stall, id).text,
-                                   words);
-        }
-    }
-}
-
 void
 stall_talk_write(const StallWriter *writer, NodeId host, NodeId peer)
 {
@@ -199,8 +178,11 @@ stall_talk_write(const StallWriter *writer, NodeId host, NodeId peer)
                                silent ? "; nothing since" : "");
     }
     for (NodeId id = 0; (id = node_set_next(&quiet, id)) != 0;) {
-        if (id <= stall->view->node_count && !stall->view->nodes[id].paused) {
-            put_processes(stall, writer->out, id);
+        if (run_observer_plugin != NULL && id <= stall->view->node_count &&
+            !stall->view->nodes[id].paused) {
+            run_observer_plugin->write_waits(
+                engine_leave(stall->engine), id, stall->now,
+                stall_name(stall, id).text, writer->out);
         }
     }
 }

@@ -11,7 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "sim/run/commands/host_files.h"
+#include "sim/run/run_host_files.h"
 #include "sim/run/stored_files.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/scenario/scenario_programs.h"
@@ -135,7 +135,8 @@ stored_code_write(const Scenario *scenario, const char *folder, GError **error)
             return false;
         }
     }
-    return host_files_store(scenario, folder, error);
+    return run_host_files == NULL ||
+           run_host_files->store(scenario, folder, error);
 }
 
 const char *
@@ -210,7 +211,9 @@ part_named(const char *name)
 static void
 watch_files(const Scenario *scenario)
 {
-    host_files_watch(scenario);
+    if (run_host_files != NULL) {
+        run_host_files->watch(scenario);
+    }
     for (unsigned i = 0; i < scenario->group_count; i++) {
         const ScenarioGroup *group = &scenario->groups[i];
         g_auto(GStrv) names = stored_files_list(group, group->program, NULL);

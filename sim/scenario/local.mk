@@ -46,35 +46,11 @@ libsim_a_SOURCES += %D%/yaml/yaml_tree_problem.c
 libsim_a_SOURCES += %D%/yaml/yaml_tree_set.c
 libsim_a_SOURCES += %D%/yaml/yaml_tree_text.c
 libsim_a_SOURCES += %D%/yaml/yaml_tree_unfold.c
+libsim_a_SOURCES += %D%/scenario_mounts.c %D%/scenario_mounts.h
+libsim_a_SOURCES += %D%/hook_names.h
+libsim_a_SOURCES += %D%/scenario_image.h
 
 # They deal with the real machine.
 HOST_FILES += %D%/catalogue
-HOST_FILES += %D%/compose/compose_mounts %D%/compose/compose_variables
 
 EXTRA_DIST += %D%/README.md
-libsim_a_SOURCES += %D%/scenario_mounts.c %D%/scenario_mounts.h
-
-if LINUX
-libsim_a_SOURCES += %D%/compose/compose.c %D%/compose/compose.h
-libsim_a_SOURCES += %D%/compose/compose_keys.c %D%/compose/compose_keys.h
-libsim_a_SOURCES += %D%/compose/compose_mounts.c %D%/compose/compose_mounts.h
-libsim_a_SOURCES += %D%/compose/compose_networks.c %D%/compose/compose_networks.h
-libsim_a_SOURCES += %D%/compose/compose_plugin.c %D%/compose/compose_project.c
-libsim_a_SOURCES += %D%/compose/compose_project.h
-libsim_a_SOURCES += %D%/compose/compose_date.c %D%/compose/compose_date.h
-libsim_a_SOURCES += %D%/compose/compose_host.c %D%/compose/compose_host.h
-libsim_a_SOURCES += %D%/compose/compose_options.c %D%/compose/compose_options.h
-libsim_a_SOURCES += %D%/compose/compose_build.c %D%/compose/compose_build.h
-libsim_a_SOURCES += %D%/compose/workflow_job.c %D%/compose/workflow_job.h
-libsim_a_SOURCES += %D%/compose/workflow_value.c %D%/compose/workflow_value.h
-libsim_a_SOURCES += %D%/compose/compose_tests.c %D%/compose/compose_tests.h
-libsim_a_SOURCES += %D%/compose/compose_scalar.c %D%/compose/compose_scalar.h
-libsim_a_SOURCES += %D%/compose/compose_service.c
-libsim_a_SOURCES += %D%/compose/compose_container.c %D%/compose/compose_container.h
-libsim_a_SOURCES += %D%/compose/compose_service.h
-libsim_a_SOURCES += %D%/compose/compose_tree.c %D%/compose/compose_tree.h
-libsim_a_SOURCES += %D%/compose/compose_variables.c
-libsim_a_SOURCES += %D%/compose/compose_variables.h
-libsim_a_SOURCES += %D%/compose/compose_keys.def
-libsim_a_SOURCES += %D%/compose/compose_storage.c %D%/compose/compose_storage.h
-endif

@@ -31,7 +31,7 @@ static bool
 has_volume(const ScenarioCommand *command)
 {
     const Image *image = command->like_docker && command->image != NULL
-                             ? image_get(command->image, NULL)
+                             ? scenario_images->get(command->image, NULL)
                              : NULL;
 
     return image != NULL &&

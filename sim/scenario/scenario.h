@@ -9,8 +9,8 @@
 
 #include "netmodel/netem.h"
 #include "nodes/node.h"
-#include "sim/image/image.h"
 #include "sim/scenario/plan.h"
+#include "sim/scenario/scenario_image.h"
 
 /* The default of network.stream.reset for step programs. */
 #define SCENARIO_STREAM_RESET (10 * SIM_S)
@@ -335,6 +335,8 @@ char *scenario_place(const Scenario *scenario, const char *key, bool of_key);
 /* These free what @group owns, but not @group itself. */
 void scenario_group_clear(ScenarioGroup *group);
 void scenario_client_clear(ClientGroup *group);
+/* Returns the name of the group of host @id, or one such as "n2". Static. */
+const char *scenario_host_name(const Scenario *scenario, NodeId id);
 /* Returns the group of node @id, or NULL if @id is a client. */
 const ScenarioGroup *scenario_node_group(const Scenario *scenario, NodeId id);
 /* Like scenario_place(), for the @key that counts for @group: its own, or the

@@ -9,6 +9,7 @@
 #include "sim/scenario/scenario_mounts.h"
 #include "sim/scenario/scenario_script.h"
 #include "sim/scenario/scenario_share.h"
+#include "sim/scenario/scenario_source.h"
 #include "sim/util/command_words.h"
 
 /* The kernel gets all keys of a command in a buffer of 4 MiB. */
@@ -57,6 +58,8 @@ host_path(const YamlNode *node)
     return g_canonicalize_filename(node->text, base);
 }
 
+const ScenarioImages *scenario_images;
+
 /* If *@text has the path of an image from @start on, makes it absolute. A name
  * is announced, so that all images are exported together. */
 static void
@@ -69,7 +72,7 @@ place_image(char **text, size_t start, const YamlNode *place)
 
         *text = g_strdup_printf("%.*s%s", (int)start, old, path);
     } else {
-        image_expect(*text + start);
+        scenario_images->expect(*text + start);
     }
 }
 
@@ -398,6 +401,11 @@ read_group(const Keys *keys, const Scenario *scenario, const char *program,
     } else {
         g_clear_pointer(&command->maelstrom, g_free);
     }
+    if (scenario_images == NULL) {
+        return refuse(keys,
+                      command->image ? "image" : scenario_command_key(command),
+                      "found a Linux program, " SCENARIO_NEEDS_LINUX);
+    }
     if (!read_image(keys, command)) {
         return false;
     }
@@ -565,8 +573,9 @@ scenario_command_of(const Scenario *scenario, NodeId id)
 ImageHealth
 scenario_command_health(const ScenarioCommand *command)
 {
-    const Image *image =
-        command->image_health ? image_get(command->image, NULL) : NULL;
+    const Image *image = command->image_health
+                             ? scenario_images->get(command->image, NULL)
+                             : NULL;
     ImageHealth base = image != NULL ? image->health : (ImageHealth){0};
     const ImageHealth *own = &command->health;
     char *text = own->command ?: base.command;
@@ -619,12 +628,12 @@ scenario_command_date(const Scenario *scenario)
          scenario->date == NULL && (one = scenario_command_at(scenario, i));
          i++) {
         const Image *image = one->like_docker && one->image != NULL
-                                 ? image_get(one->image, NULL)
+                                 ? scenario_images->get(one->image, NULL)
                                  : NULL;
 
         time = MAX(time, image != NULL ? image->certificate_date : 0);
         for (char **at = one->images; image && at && *at != NULL; at++) {
-            image = image_get(strchr(*at, '\n') + 1, NULL);
+            image = scenario_images->get(strchr(*at, '\n') + 1, NULL);
             time = MAX(time, image != NULL ? image->certificate_date : 0);
         }
     }

@@ -427,3 +427,16 @@ scenario_group_clear(ScenarioGroup *group)
     g_strfreev(group->regions);
     g_strfreev(group->zones);
 }
+
+const char *
+scenario_host_name(const Scenario *scenario, NodeId id)
+{
+    const NodeGroup *group =
+        node_group_of(scenario->hosts, scenario->host_group_count, id);
+    char name[16];
+
+    g_snprintf(name, sizeof name, "%c%u",
+               id <= scenario->node_count ? 'n' : 'c', id);
+    return g_intern_string(group != NULL && group->name[0] != '\0' ? group->name
+                                                                   : name);
+}

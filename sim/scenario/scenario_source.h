@@ -8,8 +8,10 @@
 
 /* The end of a message about something that this build lacks. */
 #define SCENARIO_NEEDS_LINUX "which needs a build with Linux programs"
+#define SCENARIO_FOUND_TEST                                                    \
+    "%s: found a result of `seedbed test`, " SCENARIO_NEEDS_LINUX
 
-/* Makes scenarios of Compose projects. The headers of sim/scenario/compose
+/* Makes scenarios of Compose projects. The headers of sim/compose
  * describe the functions. */
 typedef struct ScenarioTranslator {
     YamlTree *(*translate)(const YamlTree *tree, const char *path,

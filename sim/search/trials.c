@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 #include "nodes/hash.h"
-#include "sim/linux/withheld.h"
+#include "sim/carriers/mailbox_words.h"
 #include "sim/run/run_snapshots.h"
 #include "sim/scenario/scenario_chaos.h"
 #include "sim/util/pinned_file.h"

@@ -8,7 +8,7 @@
 
 #include "sim/containers/exchange_log.h"
 #include "sim/containers/world_visit.h"
-#include "sim/run/visit.h"
+#include "sim/linux_run/visit.h"
 #include "sim/util/command_words.h"
 #include "sim/util/git_ignore.h"
 #include "sim/util/json_text.h"

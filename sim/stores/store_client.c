@@ -3,8 +3,8 @@
 #include "sim/stores/store_client.h"
 
 #include "nodes/ports.h"
+#include "sim/commands/command_image.h"
 #include "sim/containers/exchange_log.h"
-#include "sim/protocols/commands/command_image.h"
 #include "sim/stores/store_rows.h"
 #include "sim/stores/store_scripts.h"
 

@@ -4,8 +4,8 @@
 
 #include "sim/containers/exchange_log.h"
 #include "sim/containers/world_visit.h"
+#include "sim/linux_run/visit.h"
 #include "sim/run/run.h"
-#include "sim/run/visit.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/stores/mongo_archive.h"
 #include "sim/stores/store_client.h"

@@ -66,7 +66,6 @@ libsim_a_SOURCES += %D%/report/sweep_report_tables.c
 libsim_a_SOURCES += %D%/sweep_take.c
 libsim_a_SOURCES += %D%/sweep_vary.c %D%/sweep_vary.h
 
-
 # They deal with the real machine.
 HOST_FILES += %D%/database/results
 HOST_FILES += %D%/database/results_owner

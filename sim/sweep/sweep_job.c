@@ -20,18 +20,18 @@
 #include <unistd.h>
 
 #include "nodes/hash.h"
+#include "sim/run/capsule.h"
 #include "sim/run/run_baseline.h"
 #include "sim/run/run_expect.h"
-#include "sim/run/capsule.h"
-#include "sim/run/commands/host_files.h"
+#include "sim/run/run_host_files.h"
 #include "sim/run/run_snapshots.h"
 #include "sim/run/stored_code.h"
 #include "sim/run/stored_files.h"
-#include "sim/sweep/database/results_points.h"
-#include "sim/sweep/database/sweep_conditions.h"
 #include "sim/scenario/plan_draw.h"
 #include "sim/scenario/scenario_script.h"
 #include "sim/scenario/shared_start.h"
+#include "sim/sweep/database/results_points.h"
+#include "sim/sweep/database/sweep_conditions.h"
 #include "sim/sweep/sweep_against.h"
 #include "sim/util/build_id.h"
 #include "sim/util/heap.h"
@@ -671,7 +671,11 @@ hash_files(const Scenario *scenario, EngineIsolation isolation, uint64_t hash)
          i++) {
         hash = hash_bytes(script->text, strlen(script->text), hash);
     }
-    return hash + host_files_hash(scenario) + host_files_prepare(scenario);
+    if (run_host_files != NULL) {
+        hash +=
+            run_host_files->hash(scenario) + run_host_files->prepare(scenario);
+    }
+    return hash;
 }
 
 char **

@@ -9,7 +9,7 @@
 #include <xxhash.h>
 
 #include "nodes/hash.h"
-#include "sim/linux/mailbox.h"
+#include "sim/carriers/mailbox_words.h"
 
 /* Enough for all of an effect except its parts. */
 #define EFFECT_ROOM ((size_t)64 + FILE_NAME_MAX)

@@ -3,7 +3,7 @@
  * for the step of a node that last sent something to it. */
 #include "sim/trace/last_step.h"
 
-#include "sim/linux/mailbox.h"
+#include "sim/carriers/mailbox_words.h"
 
 #include <signal.h>
 

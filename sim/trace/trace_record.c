@@ -8,7 +8,7 @@
 
 #include "nodes/ports.h"
 #include "nodes/probes.h"
-#include "sim/linux/mailbox.h"
+#include "sim/carriers/mailbox_words.h"
 #include "sim/trace/first_words.h"
 
 typedef struct Coder {

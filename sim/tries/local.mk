@@ -35,6 +35,8 @@ libsim_a_SOURCES += %D%/run/try_trial.c %D%/run/try_trial.h
 libsim_a_SOURCES += %D%/run/try_watch.c %D%/run/try_watch.h
 
 nodist_libsim_a_SOURCES = %D%/judge/try_record.pb-c.c
+BUILT_SOURCES += %D%/judge/try_record.pb-c.h
+CLEANFILES += %D%/judge/try_record.pb-c.c %D%/judge/try_record.pb-c.h
 EXTRA_DIST += %D%/judge/try_record.proto
 
 EXTRA_DIST += %D%/README.md

@@ -5,13 +5,13 @@
 #include <signal.h>
 #include <string.h>
 
-#include "sim/protocols/commands/commands_companion.h"
+#include "sim/commands/commands_companion.h"
 #include "sim/sweep/database/results_known.h"
 #include "sim/sweep/database/results_private.h"
 #include "sim/sweep/database/results_symptoms.h"
 #include "sim/sweep/sweep_private.h"
-#include "sim/tries/run/try_trial.h"
 #include "sim/tries/run/try_lines.h"
+#include "sim/tries/run/try_trial.h"
 #include "sim/tries/try_queue.h"
 #include "sim/tries/try_rows.h"
 #include "sim/util/json_read.h"

@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "nodes/hash.h"
-#include "sim/util/file_cache.h"
+#include "sim/linux_util/file_cache.h"
 #include "sim/util/whole_file.h"
 
 #define MAGIC "seedbed record\n"

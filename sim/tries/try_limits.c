@@ -2,11 +2,11 @@
 /* seedbed-sweep(5) lists the types. Their names never change. */
 #include "sim/tries/try_limits.h"
 
-#include "sim/protocols/commands/command_checks.h"
+#include "sim/commands/command_checks.h"
+#include "sim/linux_util/suite_progress.h"
 #include "sim/scenario/scenario_experiments.h"
 #include "sim/stores/store_client.h"
 #include "sim/util/json_text.h"
-#include "sim/util/suite_progress.h"
 
 #define REDIS_PORT 6379
 #define UNJUDGED   "no request of the tests was judged, because "

@@ -9,6 +9,8 @@
 
 #define WIDTH_UNKNOWN 80u
 
+gboolean terminal_quiet;
+
 unsigned
 terminal_width(int file)
 {

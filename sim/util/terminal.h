@@ -16,4 +16,7 @@ void terminal_redraw(const char *format, ...) G_GNUC_PRINTF(1, 2);
 /* Like terminal_redraw(), on the terminal @stream. */
 void terminal_redraw_on(FILE *stream, const char *text);
 
+/* True if the options of the verb ask for no progress. */
+extern gboolean terminal_quiet;
+
 #endif

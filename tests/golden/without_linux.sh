@@ -25,6 +25,10 @@ for file in command.yaml client.yaml image.yaml compose.yaml; do
 done
 refuses test -- true
 refuses translate compose.yaml
+refuses accept .
+refuses maelstrom test -w echo --bin /bin/cat
+refuses list calls
+refuses list compose
 
 # The crash causes a second election. Faults for Linux programs do no harm.
 cat >fails.yaml <<END
@@ -48,3 +52,8 @@ expect 1 "$seedbed" sweep fails.yaml --seeds 1..2 --jobs 1 --quiet --out sweep
 expect 0 "$seedbed" report sweep
 expect 1 "$seedbed" retest sweep --jobs 1
 expect 0 "$seedbed" list scenarios
+expect 1 "$seedbed" replay run.tar.gz
+refuses replay run --exec 1 -- true
+expect 1 "$seedbed" run fails.yaml --out finding
+echo '{"kind": "lost"}' >finding/finding.json
+refuses retest finding --quiet

@@ -80,15 +80,16 @@ is_narrow() {
         /[ \t]$/ { print FILENAME ":" FNR ": found a space at the end" }'
 }
 
+# Prints the folders of sim/: the core, Linux programs, then `seedbed test`.
+layers() {
+    sed -n 's,^include sim/\([a-z_]*\)/local.mk,\1,p' sim/local.mk 2>/dev/null | xargs
+}
+
 # proto -> nodes -> netmodel -> sim. The folders of sim/ are layers, too, in the
 # order of sim/local.mk; the headers directly in sim/ belong to the lowest. Only
 # host files know the hosts.
 is_layered() {
-    local order
-
-    order=$(sed -n 's,^include sim/\([a-z]*\)/local.mk,\1,p' sim/local.mk \
-        2>/dev/null | tr '\n' ' ')
-    c_sources | xargs -r awk -v order="$order" '
+    sources \( -name '*.[ch]' -o -name '*.def' \) | xargs -r awk -v order="$(layers)" '
         BEGIN {
             rank["proto"] = 1; rank["nodes"] = 2; rank["netmodel"] = 3
             rank["sim"] = 4; rank["tests"] = 5
@@ -97,7 +98,9 @@ is_layered() {
                 layer[names[i]] = i
             }
         }
-        FNR == 1 { split(FILENAME, from, "/") }
+        FNR == 1 && split(FILENAME, from, "/") > 2 && from[1] == "sim" && !layer[from[2]] {
+            print FILENAME ":1: found a folder that sim/local.mk lacks"
+        }
         /^#include "/ {
             split($2, to, "\"")
             split(to[2], folder, "/")
@@ -124,6 +127,23 @@ symbols() {
         sed -E 's,/([^/ ]*-)?([^/ ]*)\.o:,/\2.c,' |
         awk 'NR == FNR { exists[$1] = 1; next }
              $1 in exists { print $1, $2, $3 }' <(c_sources) - | sort -u
+}
+
+# A declaration of its own must not let a file use a later layer. Two files have
+# names of the C library, and are not linked into the simulator.
+links_in_layers() {
+    symbols | grep '^sim/' | grep -vE '/clock_ahead.c|/base_string.c' | awk -v order=" $(layers) " '
+        { split($1, path, "/"); place = index(order, " " path[2] " ") }
+        $3 ~ /[UvVwW]/ { uses[$1 ":1: found " $2] = place }
+        $3 ~ /[TDBR]/ && (!($2 in home) || place < rank[$2]) { home[$2] = path[2]; rank[$2] = place }
+        END {
+            for (use in uses) {
+                split(use, word, " ")
+                if (rank[word[3]] > uses[use]) {
+                    print use " of sim/" home[word[3]] ", which is to the right"
+                }
+            }
+        }' | sort
 }
 
 # Prints "USER USED" for each two folders, by includes and by linked names. Two
@@ -254,7 +274,7 @@ exports_its_stem() {
     done
 }
 
-for rule in has_spdx can_run is_narrow is_layered has_no_cycle \
+for rule in has_spdx can_run is_narrow is_layered links_in_layers has_no_cycle \
     has_unique_stems is_on_the_map draws_in_order \
     names_exist prints_no_address is_formatted exports_its_stem; do
     complain < <("$rule")

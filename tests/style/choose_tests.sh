@@ -21,6 +21,12 @@ tests_of() {
     plots/wireshark/*) pattern=sim/capture/ ;;
     plots/* | sim/findings/*) pattern=sim/report/ ;;
     sim/companion/*) pattern=sim/protocols/ ;;
+    sim/commands/*) pattern='sim/(protocols/|linux/test_command)' ;;
+    sim/compose/*) pattern=sim/scenario/ ;;
+    sim/linux_carrier/*) pattern=sim/carriers/ ;;
+    sim/linux_cmd/* | sim/test_cmd/*) pattern='sim/(cmd|nights)/' ;;
+    sim/linux_run/*) pattern=sim/run/ ;;
+    sim/linux_util/*) pattern=sim/util/ ;;
     sim/containers/*) pattern='sim/(engine/|.*compose)' ;;
     sim/hooks/* | sim/stacks/*) pattern=sim/tries/ ;;
     sim/image/*) pattern='sim/.*(image|compose)' ;;

@@ -3,10 +3,10 @@
  * our text at its own start, and other programs get the user's value back. */
 #include "sim/linux/kernel/hook_files.h"
 
-#include "sim/hooks/hook_names.h"
 #include "sim/linux/base/setting_readers.h"
 #include "sim/linux/files/content.h"
 #include "sim/linux/tap_wire.h"
+#include "sim/scenario/hook_names.h"
 
 #define HOOK(...) {__VA_ARGS__},
 

@@ -5,10 +5,10 @@
 
 #include <poll.h>
 
-#include "sim/hooks/hook_names.h"
 #include "sim/linux/base/setting_readers.h"
 #include "sim/linux/files/filesystem.h"
 #include "sim/linux/files/pipe_end.h"
+#include "sim/scenario/hook_names.h"
 
 #define AT_ONCE ((size_t)1 << 20)
 /* A server may serve only one connection, until the test closes it. */

@@ -5,7 +5,7 @@
  * every one of them forks. When the carrier has killed the future, its changes
  * of shared memory and files are undone (base/real_file.h). A future may take a
  * snapshot of its own. The carrier drops a snapshot by killing its processes.
- * sim/carriers/linux_snapshot.h is the other side. */
+ * sim/linux_carrier/linux_snapshot.h is the other side. */
 #ifndef SEEDBED_SNAPSHOT_H
 #define SEEDBED_SNAPSHOT_H
 

@@ -3,8 +3,8 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "sim/run/commands/host_files.h"
 #include "sim/run/conditions/conditions.h"
+#include "sim/run/run_host_files.h"
 #include "sim/util/build_id.h"
 
 static void add_options(Conditions *conditions, const RunFolder *folder);

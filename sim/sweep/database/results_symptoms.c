@@ -3,10 +3,10 @@
  * causes begin with "~", so the least name in a tree is that of a kind. */
 #include "sim/sweep/database/results_symptoms.h"
 
-#include "sim/requests/reader.h"
 #include "sim/sweep/database/results_private.h"
+#include "sim/util/word_list.h"
 
-#define IS(text, words) reader_is_among(text, words)
+#define IS(text, words) word_list_has(text, words)
 
 /* Returns true if @other shows the same mistake as @one. */
 static bool

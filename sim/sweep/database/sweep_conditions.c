@@ -8,10 +8,10 @@
 
 #include "nodes/hash.h"
 #include "sim/run/capsule.h"
-#include "sim/run/commands/host_files.h"
+#include "sim/run/run_host_files.h"
 #include "sim/run/stored_files.h"
-#include "sim/scenario/scenario_secrets.h"
 #include "sim/scenario/plan_draw.h"
+#include "sim/scenario/scenario_secrets.h"
 #include "sim/scenario/scenario_set.h"
 #include "sim/sweep/database/results_private.h"
 #include "sim/util/arguments.h"
@@ -34,8 +34,8 @@ void
 sweep_conditions_note_files(GString *files, const Scenario *scenario,
                             EngineIsolation isolation)
 {
-    uint64_t declared = host_files_hash(scenario);
-    uint64_t images = host_files_prepare(scenario);
+    uint64_t declared = run_host_files ? run_host_files->hash(scenario) : 0;
+    uint64_t images = run_host_files ? run_host_files->prepare(scenario) : 0;
     const Distribution *table;
 
     for (unsigned i = 0; i < scenario->group_count; i++) {

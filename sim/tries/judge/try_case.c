@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "sim/protocols/commands/test_wording.h"
+#include "sim/commands/test_wording.h"
 
 /* The application has passed the error of its driver on to the test. */
 #define PASSED_ON                                                              \

@@ -80,8 +80,8 @@ bool try_case_prove(TryCase *self, TrySymptom *symptom, bool doubtful);
 /* The judges of experiments.def. Each sets `tried` and `ruling.depth`. */
 #define EXPERIMENT(name, judge, ...) void judge(TryCase *self);
 #include "sim/scenario/experiments.def"
+#include "sim/linux_util/pattern.h"
 #include "sim/tries/judge/try_times.h"
-#include "sim/util/pattern.h"
 #undef EXPERIMENT
 /* Judges the state that a fault leaves. If a service is @down for good,
  * missing work is only a consequence. */

@@ -6,7 +6,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "sim/protocols/commands/test_wording.h"
+#include "sim/commands/test_wording.h"
 #include "sim/requests/reader.h"
 
 /* So many errors in a row show that a service does not recover. After an

@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "sim/protocols/commands/test_wording.h"
+#include "sim/commands/test_wording.h"
 #include "sim/requests/reader.h"
 
 /* A session in memory is gone, and the user logs in again. */

@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-#include "sim/util/pattern.h"
+#include "sim/linux_util/pattern.h"
 
 #define ROWS_SHOWN 20u
 

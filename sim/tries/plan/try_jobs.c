@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "nodes/hash.h"
-#include "sim/protocols/commands/test_wording.h"
+#include "sim/commands/test_wording.h"
 #include "sim/requests/conversation.h"
 #include "sim/tries/plan/try_pairs.h"
 

@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "sim/protocols/commands/test_wording.h"
+#include "sim/commands/test_wording.h"
 #include "sim/tries/plan/try_order.h"
 
 #define NEAR    12    /* so many next requests may still find their rows */

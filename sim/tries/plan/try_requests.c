@@ -8,8 +8,8 @@
 
 #include "nodes/hash.h"
 #include "nodes/ports.h"
+#include "sim/linux_util/pattern.h"
 #include "sim/util/json_read.h"
-#include "sim/util/pattern.h"
 
 /* Further turns of a loop are like this one. */
 #define OCCURRENCE_MAX 3u

@@ -5,7 +5,7 @@
 
 #include "sim/containers/exchange_log.h"
 #include "sim/engine/world.h"
-#include "sim/protocols/commands/command_outcome.h"
+#include "sim/run/command_outcome.h"
 
 #define TRY_REQUESTS_NONE UINT_MAX /* in place of an Exchange.number */
 /* Statements with which tests clean up. */

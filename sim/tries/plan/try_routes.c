@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-#include "sim/protocols/commands/test_wording.h"
+#include "sim/commands/test_wording.h"
 
 /* Returns the name of @root without its slugs, and a hash of its statements. */
 static GQuark

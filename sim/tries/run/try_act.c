@@ -2,8 +2,8 @@
 /* The steps that several actions share: waiting, sending and listing. */
 #include "sim/tries/run/try_act.h"
 
+#include "sim/commands/test_faults.h"
 #include "sim/containers/world_visit.h"
-#include "sim/protocols/commands/test_faults.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/tries/run/try_overlap.h"
 

@@ -4,10 +4,10 @@
 
 #include <string.h>
 
+#include "sim/commands/commands_companion.h"
+#include "sim/commands/crash_report.h"
+#include "sim/commands/test_wording.h"
 #include "sim/containers/world_visit.h"
-#include "sim/protocols/commands/commands_companion.h"
-#include "sim/protocols/commands/crash_report.h"
-#include "sim/protocols/commands/test_wording.h"
 #include "sim/util/json_text.h"
 
 #define LINES_MAX    200u

@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/carriers/cluster_linux.h"
-#include "sim/run/run_slot.h"
+#include "sim/linux_carrier/cluster_linux.h"
+#include "sim/linux_run/run_slot.h"
 #include "sim/run/run_snapshots.h"
 
 #define SCENARIO                                                               \

@@ -14,7 +14,7 @@ nowhere() {
 
 expect 0 "$seedbed" list keys
 for key in $(sed -n 's/^USED("compose", "\([^"]*\)".*/\1/p' \
-    "$srcdir/sim/scenario/compose/compose_keys.def" | xargs); do
+    "$srcdir/sim/compose/compose_keys.def" | xargs); do
     says "^ *compose\\.$key"
 done
 

@@ -6,10 +6,10 @@
 #include <unistd.h>
 
 #include "sim/containers/world_visit.h"
+#include "sim/linux_util/process_tree.h"
 #include "sim/run/run.h"
 #include "sim/stores/stores.h"
 #include "sim/util/json_read.h"
-#include "sim/util/process_tree.h"
 
 static int out, costs; /* a run diverts the standard descriptors */
 

@@ -1,0 +1,8 @@
+# SPDX-License-Identifier: Apache-2.0
+seedbed_SOURCES += %D%/cmd_translate.c
+seedbed_SOURCES += %D%/cmd_maelstrom.c
+seedbed_SOURCES += %D%/replay_exec.c
+seedbed_SOURCES += %D%/retest_checkout.c
+seedbed_SOURCES += %D%/list_plugin.c
+
+EXTRA_DIST += %D%/README.md
