@@ -12,6 +12,7 @@
 #include "sim/carriers/mutation_target.h"
 #include "sim/companion/trace_words.h"
 #include "sim/disk/disk_names.h"
+#include "sim/util/compare.h"
 
 /* Brings the early INPUT_SYNCED. No program may use this id. */
 #define SYNC_TIMER   member_timer(CHANNEL_MAX + 1, 0)
@@ -468,12 +469,6 @@ free_mutant(Carrier *carrier)
     g_free(self);
 }
 
-static int
-compare_names(const void *one, const void *other, G_GNUC_UNUSED void *user)
-{
-    return strcmp(one, other);
-}
-
 Carrier *
 mutant_wrap(Carrier *inner, const Scenario *scenario)
 {
@@ -498,7 +493,7 @@ mutant_wrap(Carrier *inner, const Scenario *scenario)
         .group = group->name,
         .is_command = strcmp(group->program, SCENARIO_COMMAND_PROGRAM) == 0,
         .is_script = strcmp(group->program, SCENARIO_SCRIPT_PROGRAM) == 0,
-        .files = g_tree_new_full(compare_names, NULL, g_free, g_free),
+        .files = g_tree_new_full(compare_text_keys, NULL, g_free, g_free),
         .kept = g_array_sized_new(FALSE, FALSE, sizeof(FileInfo), 1),
         .lost = g_array_new(FALSE, FALSE, sizeof(FileInfo)),
     };

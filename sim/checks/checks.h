@@ -103,6 +103,9 @@ typedef struct CheckFamily {
     void (*summarise)(const void *family, GString *out);
 } CheckFamily;
 
+/* For CheckFamily.asked: returns true. */
+bool checks_always(const Expect *expect);
+
 /* The families of a protocol, in the order in which they are called. */
 typedef struct CheckGroup {
     const CheckFamily *const *families; /* ended by NULL */

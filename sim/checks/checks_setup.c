@@ -234,3 +234,9 @@ checks_free(Checks *checks)
     g_clear_pointer(&checks->explanations, g_hash_table_unref);
     g_free(checks);
 }
+
+bool
+checks_always(G_GNUC_UNUSED const Expect *expect)
+{
+    return true;
+}

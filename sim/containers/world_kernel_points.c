@@ -9,6 +9,7 @@
 #include "sim/linux/mailbox.h"
 #include "sim/scenario/plan_point.h"
 #include "sim/scenario/scenario_command.h"
+#include "sim/util/compare.h"
 
 /* Answers come after the signal of a kill or a pause, which takes 1 ns. */
 #define TOLD_AFTER     2u
@@ -175,16 +176,10 @@ observe(World *world, const Record *record)
     }
 }
 
-static int
-by_name(gconstpointer one, gconstpointer other, G_GNUC_UNUSED gpointer unused)
-{
-    return strcmp(one, other);
-}
-
 void
 world_points_collect(World *world)
 {
-    world->points = g_tree_new_full(by_name, NULL, g_free, g_free);
+    world->points = g_tree_new_full(compare_text_keys, NULL, g_free, g_free);
     world_set_part(world, &world_points_part, true);
 }
 

@@ -10,6 +10,7 @@
 #include "sim/image/image.h"
 #include "sim/image/image_index.h"
 #include "sim/image/image_layer.h"
+#include "sim/util/compare.h"
 
 #define WHITEOUT  ".wh."
 #define OPAQUE    ".wh..wh..opq"
@@ -41,12 +42,6 @@ typedef enum Walk {
     WALK_MAKE, /* also makes missing folders */
 } Walk;
 
-static int
-by_name(gconstpointer one, gconstpointer other, G_GNUC_UNUSED gpointer data)
-{
-    return strcmp(one, other);
-}
-
 static void
 free_node(gpointer data)
 {
@@ -68,7 +63,7 @@ add_node(Tree *tree, Node *folder, const char *name, guint32 mode)
     node->mode = mode;
     node->parent = folder ?: node;
     if (S_ISDIR(mode)) {
-        node->entries = g_tree_new_full(by_name, NULL, g_free, NULL);
+        node->entries = g_tree_new_full(compare_text_keys, NULL, g_free, NULL);
     }
     if (folder != NULL) {
         node->depth = folder->depth + 1;
@@ -137,7 +132,8 @@ apply_whiteout(Tree *tree, const char *path)
 
     if (folder != NULL && strcmp(name, OPAQUE) == 0) {
         g_tree_unref(folder->entries);
-        folder->entries = g_tree_new_full(by_name, NULL, g_free, NULL);
+        folder->entries =
+            g_tree_new_full(compare_text_keys, NULL, g_free, NULL);
     } else if (folder != NULL && g_str_has_prefix(name, WHITEOUT)) {
         g_tree_remove(folder->entries, name + strlen(WHITEOUT));
     }

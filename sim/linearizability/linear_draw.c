@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "sim/anomalies/anomaly_draw.h"
+#include "sim/util/compare.h"
 
 #define WIDTH  900
 #define LEFT   104
@@ -69,7 +70,6 @@ static void draw_bar(Draw *draw, const LinearBar *bar, int y);
 static void draw_foot(Draw *draw, int y);
 static void add_text(Draw *draw, int x, int y, const char *class,
                      const char *text, int letters);
-static int by_number(gconstpointer a, gconstpointer b);
 static void add_once(GArray *array, uint64_t number);
 
 char *
@@ -139,8 +139,8 @@ find_rows_and_times(Draw *draw)
         add_once(draw->processes, bar->process);
     }
     add_once(draw->times, draw->failure->at);
-    g_array_sort(draw->times, by_number);
-    g_array_sort(draw->processes, by_number);
+    g_array_sort(draw->times, compare_u64);
+    g_array_sort(draw->processes, compare_u64);
     /* Rows with what cannot be ordered come first. */
     for (unsigned i = 0; i < draw->processes->len; i++) {
         uint64_t process = g_array_index(draw->processes, uint64_t, i);
@@ -511,14 +511,6 @@ add_text(Draw *draw, int x, int y, const char *class, const char *text,
     if (shown != valid) {
         g_free(shown);
     }
-}
-
-static int
-by_number(gconstpointer a, gconstpointer b)
-{
-    uint64_t x = *(const uint64_t *)a, y = *(const uint64_t *)b;
-
-    return x < y ? -1 : x > y;
 }
 
 static void

@@ -6,6 +6,7 @@
 
 #include "sim/linearizability/linear_models.h"
 #include "sim/linearizability/linear_models_private.h"
+#include "sim/util/compare.h"
 
 /* words[]: the verb; a value; whether what it was told is known. */
 typedef enum Verb {
@@ -16,7 +17,6 @@ typedef enum Verb {
     VERB_DEQUEUE,
 } Verb;
 
-static int by_word(gconstpointer a, gconstpointer b);
 static const uint64_t *words_of(LinearTools *tools, uint64_t state,
                                 size_t *count);
 static uint64_t word_of(LinearTools *tools, const uint64_t *words,
@@ -294,7 +294,7 @@ set_told(LinearTools *tools, LinearCall *call, const LinearValues *values,
             g_array_append_val(words, word);
         }
     }
-    g_array_sort(words, by_word);
+    g_array_sort(words, compare_u64);
     call->words[1] = call->needs =
         word_of(tools, (const uint64_t *)(void *)words->data, words->len);
     g_array_free(words, TRUE);
@@ -341,14 +341,6 @@ set_call_text(LinearTools *tools, const LinearCall *call, char *text,
         at = strlen(text);
         words_text(tools, call->words[1], text + at, size - at);
     }
-}
-
-static int
-by_word(gconstpointer a, gconstpointer b)
-{
-    uint64_t x = *(const uint64_t *)a, y = *(const uint64_t *)b;
-
-    return x < y ? -1 : x > y;
 }
 
 static const uint64_t *

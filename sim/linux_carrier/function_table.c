@@ -13,6 +13,7 @@
 
 #include "sim/linux_carrier/code_scan.h"
 #include "sim/linux_carrier/go_symbols.h"
+#include "sim/util/compare.h"
 
 /* Unwinders know the shorter function that ends a signal by its bytes. */
 #define SIZE_MIN 11u
@@ -38,15 +39,6 @@ typedef struct Choice {
     uint64_t rank, address;
     const Function *function;
 } Choice;
-
-/* Compares the first members of two Functions or two Choices. */
-static int
-by_number(const void *one, const void *other)
-{
-    const uint64_t *a = one, *b = other;
-
-    return (*a > *b) - (*a < *b);
-}
 
 /* Looks for the bytes of a locked cmpxchg or xadd. */
 static bool
@@ -81,7 +73,7 @@ weight_of(const GArray *all, const uint8_t *file, const Function *one)
         steps +=
             file[at] == CALL &&
             (target = bsearch(&(uint64_t){at + 5 + (size_t)distance}, all->data,
-                              all->len, sizeof *one, by_number)) != NULL &&
+                              all->len, sizeof *one, compare_u64)) != NULL &&
             target->atomic;
     }
     return one->own ? weights[MIN(steps, G_N_ELEMENTS(weights) - 1)] : 1;
@@ -112,7 +104,7 @@ read_table(const char *path, const char *name)
         memcpy(one.bytes, start, MIN(one.code.size, sizeof one.bytes));
         g_array_append_val(all, one);
     }
-    g_array_sort(all, by_number);
+    g_array_sort(all, compare_u64); /* by the first member */
     for (unsigned i = 0; i < all->len; i++) {
         Function *one = &g_array_index(all, Function, i);
 
@@ -185,7 +177,7 @@ function_table_answer(pid_t pid, MailboxEntries *request)
             }
         }
     }
-    g_array_sort(choices, by_number); /* it is stable */
+    g_array_sort(choices, compare_u64); /* it is stable */
     request->count = MIN(choices->len, MAILBOX_ENTRIES_MAX);
     for (unsigned i = 0; i < request->count; i++) {
         const Choice *choice = &g_array_index(choices, Choice, i);

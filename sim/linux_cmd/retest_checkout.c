@@ -15,6 +15,7 @@
 #include "sim/scenario/scenario_command.h"
 #include "sim/scenario/scenario_mounts.h"
 #include "sim/sweep/merge/merge_part.h"
+#include "sim/util/compare.h"
 #include "sim/util/json_read.h"
 #include "sim/util/json_text.h"
 
@@ -147,12 +148,6 @@ find_checkout(RetestPlan *plan, const Scenario *old, char **sets)
     merge_part_free(part);
 }
 
-static int
-by_text(gconstpointer one, gconstpointer other)
-{
-    return strcmp(*(char *const *)one, *(char *const *)other);
-}
-
 /* Returns true if @command puts something at @target or below it. */
 static bool
 is_taken(const ScenarioCommand *command, const char *target)
@@ -209,7 +204,7 @@ add_entries(GPtrArray *files, const RetestPlan *plan,
         }
     }
     if (balance > 0) {
-        g_ptr_array_sort(added, by_text);
+        g_ptr_array_sort(added, compare_texts);
         g_ptr_array_extend_and_steal(files, g_steal_pointer(&added));
     }
     return balance > 0;

@@ -23,6 +23,7 @@
 #include "sim/scenario/scenario_command.h"
 #include "sim/scenario/scenario_mounts.h"
 #include "sim/util/build_id.h"
+#include "sim/util/compare.h"
 #include "sim/util/pinned_file.h"
 #include "sim/util/pinned_names.h"
 #include "sim/util/real_clock.h"
@@ -42,12 +43,6 @@ kernel_hash(void)
     const char *path = build_id_kernel();
 
     return path != NULL ? build_id_file(pinned_file_copy(path)) : 0;
-}
-
-static int
-by_text(gconstpointer one, gconstpointer other)
-{
-    return strcmp(*(char *const *)one, *(char *const *)other);
 }
 
 static bool
@@ -567,7 +562,7 @@ host_files_write(GPtrArray *opened, const Scenario *scenario,
             return false;
         }
     }
-    g_ptr_array_sort(opened, by_text);
+    g_ptr_array_sort(opened, compare_texts);
     for (unsigned i = 0; i < opened->len; i++) {
         const char *path = opened->pdata[i];
         bool listed = (i > 0 && strcmp(path, opened->pdata[i - 1]) == 0) ||

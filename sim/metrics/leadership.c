@@ -2,9 +2,10 @@
 /* Counts leaders and the times without one. */
 #include "sim/metrics/leadership.h"
 
+#include "sim/util/compare.h"
+
 static void note_leader(Leadership *leadership, NodeId node, uint64_t term);
 static void end_failover(Leadership *leadership, SimTime at, uint64_t term);
-static gint by_term(gconstpointer left, gconstpointer right, gpointer data);
 
 void
 leadership_begins(Leadership *leadership, SimTime at, NodeId node,
@@ -110,7 +111,7 @@ leadership_init(Leadership *leadership)
 {
     *leadership =
         (Leadership){.failovers = g_array_new(FALSE, FALSE, sizeof(Failover)),
-                     .by_term = g_tree_new_full(by_term, NULL, g_free,
+                     .by_term = g_tree_new_full(compare_u64_keys, NULL, g_free,
                                                 (GDestroyNotify)g_array_unref)};
 }
 
@@ -119,13 +120,4 @@ leadership_clear(Leadership *leadership)
 {
     g_array_unref(leadership->failovers);
     g_tree_destroy(leadership->by_term);
-}
-
-static gint
-by_term(gconstpointer left, gconstpointer right, gpointer data)
-{
-    uint64_t a = *(const uint64_t *)left, b = *(const uint64_t *)right;
-
-    (void)data;
-    return a < b ? -1 : a > b;
 }

@@ -8,6 +8,7 @@
 #include "sim/nights/work_signs.h"
 #include "sim/sweep/database/results_private.h"
 #include "sim/sweep/summary/sweep_summary.h"
+#include "sim/util/compare.h"
 
 /* Something has stopped if chance explains it this rarely. The limit is strict,
  * because much is judged every night. */
@@ -16,7 +17,6 @@
 
 static bool read_metrics(TrendWork *work, Results *results, GError **error);
 static TrendRate *sign_of(TrendWork *work, const char *name);
-static gint by_name(gconstpointer left, gconstpointer right, gpointer unused);
 static char *compare(const TrendWork *then, const TrendWork *now);
 static char *compare_faults(const TrendScenario *scenario, unsigned night);
 static bool has_stopped(const TrendScenario *scenario, unsigned night,
@@ -87,7 +87,7 @@ sign_of(TrendWork *work, const char *name)
     TrendRate *sign;
 
     if (work->signs == NULL) {
-        work->signs = g_tree_new_full(by_name, NULL, g_free, g_free);
+        work->signs = g_tree_new_full(compare_text_keys, NULL, g_free, g_free);
     }
     sign = g_tree_lookup(work->signs, name);
     if (sign == NULL) {
@@ -95,13 +95,6 @@ sign_of(TrendWork *work, const char *name)
         g_tree_insert(work->signs, g_strdup(name), sign);
     }
     return sign;
-}
-
-static gint
-by_name(gconstpointer left, gconstpointer right, gpointer unused)
-{
-    (void)unused;
-    return strcmp(left, right);
 }
 
 /* A scenario that was edited may ask for other work, so its nights are not

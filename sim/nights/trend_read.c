@@ -16,6 +16,7 @@
 #include "sim/sweep/database/sweep_conditions.h"
 #include "sim/sweep/summary/sweep_summary.h"
 #include "sim/sweep/sweep_job.h"
+#include "sim/util/compare.h"
 #include "sim/util/shell_word.h"
 
 /* What GLib, Lua, the checkers and the system say when a resource is used up.
@@ -472,12 +473,6 @@ read_states(const Reading *reading, GError **error)
     return results_end(reading->results, rows, error);
 }
 
-static gint
-by_name(gconstpointer left, gconstpointer right, G_GNUC_UNUSED gpointer data)
-{
-    return strcmp(left, right);
-}
-
 static bool
 read_operations(const Reading *reading, GError **error)
 {
@@ -488,7 +483,8 @@ read_operations(const Reading *reading, GError **error)
 
     while (rows != NULL && sqlite3_step(rows) == SQLITE_ROW) {
         if (night->operations == NULL) {
-            night->operations = g_tree_new_full(by_name, NULL, g_free, NULL);
+            night->operations =
+                g_tree_new_full(compare_text_keys, NULL, g_free, NULL);
         }
         g_tree_insert(night->operations, g_strdup(results_column(rows, 0)),
                       night);

@@ -9,6 +9,7 @@
 #include "sim/report/report_tests.h"
 #include "sim/scenario/scenario_secrets.h"
 #include "sim/trace/story.h"
+#include "sim/util/compare.h"
 #include "sim/util/json_text.h"
 
 #define DATA_ERROR (g_quark_from_static_string("seedbed-report-data"))
@@ -37,7 +38,6 @@ static bool number(const char *text, uint64_t high, uint64_t *value);
 static char *read_text(const char *folder, const char *name, bool tail);
 static bool has_file(const char *folder, const char *name);
 static void find_pictures(ReportData *data, const char *folder);
-static gint by_name(gconstpointer left, gconstpointer right);
 static void clear_fault(gpointer fault);
 
 ReportData *
@@ -404,19 +404,13 @@ find_pictures(ReportData *data, const char *folder)
     if (dir != NULL) {
         g_dir_close(dir);
     }
-    g_ptr_array_sort(data->pictures, by_name);
+    g_ptr_array_sort(data->pictures, compare_texts);
     /* For Linux programs, the timeline says more than roles.svg. */
     for (unsigned i = 0; i + data->has_commands < G_N_ELEMENTS(series); i++) {
         if (has_file(folder, series[i])) {
             g_ptr_array_add(data->pictures, g_strdup(series[i]));
         }
     }
-}
-
-static gint
-by_name(gconstpointer left, gconstpointer right)
-{
-    return strcmp(*(char *const *)left, *(char *const *)right);
 }
 
 const char *

@@ -12,6 +12,7 @@
 #include <xxhash.h>
 
 #include "sim/util/build_id.h"
+#include "sim/util/compare.h"
 #include "sim/util/pinned_file.h"
 
 #define STORED_FILES_ERROR (g_quark_from_static_string("seedbed-stored-files"))
@@ -20,7 +21,6 @@
 static void add_item(GPtrArray *names, const char *base, const char *item);
 static void add_folder(GPtrArray *names, const char *base, const char *folder,
                        const char *pattern);
-static int by_name(gconstpointer one, gconstpointer other);
 static bool check_group(const Scenario *scenario, const ScenarioGroup *group,
                         GError **error);
 static bool may_load_files(const ScenarioGroup *group);
@@ -46,7 +46,7 @@ stored_files_list(const ScenarioGroup *group, const char *program,
     if (missing != NULL) {
         *missing = empty;
     }
-    g_ptr_array_sort(names, by_name);
+    g_ptr_array_sort(names, compare_texts);
     g_ptr_array_add(names, NULL);
     return (char **)g_ptr_array_free(names, FALSE);
 }
@@ -95,12 +95,6 @@ add_folder(GPtrArray *names, const char *base, const char *folder,
             add_folder(names, base, name, NULL);
         }
     }
-}
-
-static int
-by_name(gconstpointer one, gconstpointer other)
-{
-    return strcmp(*(char *const *)one, *(char *const *)other);
 }
 
 bool

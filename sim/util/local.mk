@@ -45,3 +45,4 @@ libsim_a_SOURCES += %D%/mount_wire.h
 libsim_a_SOURCES += %D%/wait_trend.c %D%/wait_trend.h
 libsim_a_SOURCES += %D%/libarchive.c %D%/libarchive.h
 libsim_a_SOURCES += %D%/word_list.h
+libsim_a_SOURCES += %D%/compare.h

@@ -10,7 +10,6 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <ftw.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -20,6 +19,7 @@
 #include <unistd.h>
 
 #include "sim/util/git_ignore.h"
+#include "sim/util/scratch.h"
 
 #define ATTEMPTS 100u
 
@@ -45,8 +45,6 @@ static bool rename_new(const char *from, const char *to);
 static bool swap(WholeDir *dir);
 static bool step_aside(WholeDir *dir);
 static void remove_tree(const char *path);
-static int remove_one(const char *path, const struct stat *status, int type,
-                      struct FTW *place);
 static void set_error(GError **error, const char *path, const char *what);
 
 /* Returns @path, or the nearest folder above it that exists. */
@@ -413,20 +411,7 @@ step_aside(WholeDir *dir)
 static void
 remove_tree(const char *path)
 {
-    (void)nftw(path, remove_one, 16, FTW_DEPTH | FTW_PHYS);
-}
-
-/* Ignores missing files, because another process may remove the same
- * leftover. */
-static int
-remove_one(const char *path, const struct stat *status, int type,
-           struct FTW *place)
-{
-    (void)status;
-    (void)type;
-    (void)place;
-    (void)remove(path);
-    return 0;
+    scratch_free(g_strdup(path));
 }
 
 static void

@@ -146,12 +146,6 @@ finish(void *family, G_GNUC_UNUSED SimTime at)
     checks_tell(quotas->checks, text);
 }
 
-static bool
-always(G_GNUC_UNUSED const Expect *expect)
-{
-    return true;
-}
-
 static void *
 make(Checks *checks, G_GNUC_UNUSED void *shared)
 {
@@ -181,7 +175,7 @@ topic_payload(GString *out, G_GNUC_UNUSED const uint64_t *values, Slice bytes)
 
 static const CheckFamily family = {
     .name = "quota",
-    .asked = always,
+    .asked = checks_always,
     .make = make,
     .free = destroy,
     .observe = observe,

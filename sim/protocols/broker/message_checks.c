@@ -3,6 +3,7 @@
 #include "nodes/broker/broker_facts.h"
 #include "nodes/broker/topics/range_tree.h"
 #include "sim/protocols/broker/message_checks_private.h"
+#include "sim/util/compare.h"
 
 TrackedPlace
 tracker_at_message(const TrackedMessage *message)
@@ -93,12 +94,6 @@ free_tenure(void *tenure)
     g_free(tenure);
 }
 
-static int
-compare_names(const void *left, const void *right, G_GNUC_UNUSED void *unused)
-{
-    return strcmp(left, right);
-}
-
 static void
 begin(Tracker *tracker)
 {
@@ -117,7 +112,7 @@ begin(Tracker *tracker)
     tracker->links = g_ptr_array_new_with_free_func(tracker_link_free);
     tracker->logs = g_ptr_array_new_with_free_func(tracker_log_free);
     tracker->topics =
-        g_tree_new_full(compare_names, NULL, NULL, tracker_topic_free);
+        g_tree_new_full(compare_text_keys, NULL, NULL, tracker_topic_free);
     tracker->producers = g_hash_table_new_full(
         g_int64_hash, g_int64_equal, NULL, (GDestroyNotify)g_ptr_array_unref);
     tracker->disk = tracker_disk_new();

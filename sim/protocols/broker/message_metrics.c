@@ -501,15 +501,9 @@ destroy(void *family)
     g_free(meter);
 }
 
-static bool
-always(G_GNUC_UNUSED const Expect *expect)
-{
-    return true;
-}
-
 static const CheckFamily family = {
     .name = "meter",
-    .asked = always,
+    .asked = checks_always,
     .make = make,
     .free = destroy,
     .observe = observe,

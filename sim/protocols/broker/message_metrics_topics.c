@@ -1,12 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The topics of a run, and the settings that decide about their backlogs. */
 #include "sim/protocols/broker/message_metrics.h"
-
-static int
-compare_names(const void *left, const void *right, G_GNUC_UNUSED void *unused)
-{
-    return strcmp(left, right);
-}
+#include "sim/util/compare.h"
 
 static void
 free_settings(BrokerSettings *settings)
@@ -18,8 +13,8 @@ free_settings(BrokerSettings *settings)
 void
 meter_topics_init(Meter *meter)
 {
-    meter->topics = g_tree_new_full(compare_names, NULL, NULL, g_free);
-    meter->patterns = g_tree_new_full(compare_names, NULL, NULL, g_free);
+    meter->topics = g_tree_new_full(compare_text_keys, NULL, NULL, g_free);
+    meter->patterns = g_tree_new_full(compare_text_keys, NULL, NULL, g_free);
 }
 
 void

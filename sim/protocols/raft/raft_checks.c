@@ -169,14 +169,6 @@ on_probe(void *family, NodeId id, const uint64_t *values, uint32_t probe)
     }
 }
 
-/* Criteria need this family, even if no invariant is checked. */
-static bool
-always(const Expect *expect)
-{
-    (void)expect;
-    return true;
-}
-
 static void *
 take_shared(Checks *checks, void *shared)
 {
@@ -192,7 +184,7 @@ keep_shared(void *family)
 
 static const CheckFamily shared_family = {
     .name = "shared",
-    .asked = always,
+    .asked = checks_always, /* criteria need it */
     .make = take_shared,
     .free = keep_shared,
     .synced = on_synced,

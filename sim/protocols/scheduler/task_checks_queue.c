@@ -7,6 +7,7 @@
 #include "nodes/scheduler/backlog.h"
 #include "nodes/tags.h"
 #include "sim/protocols/scheduler/task_checks_shadow.h"
+#include "sim/util/compare.h"
 
 enum { BY_STEADY, BY_WALL, BY_CRON, LISTS };
 
@@ -280,14 +281,6 @@ nodes_of(const LedgerQueue *queue, Shape *shape)
     return nodes;
 }
 
-static int
-by_amount(gconstpointer one, gconstpointer other, G_GNUC_UNUSED gpointer data)
-{
-    const uint64_t *left = one, *right = other;
-
-    return (*left > *right) - (*left < *right);
-}
-
 /* Returns the least memory with which a task of @shape does not fit into the
  * @rooms of enough suitable nodes. */
 static uint64_t
@@ -306,7 +299,8 @@ too_much(const LedgerQueue *queue, Shape *shape, const LedgerAmount *rooms)
     if (count < width) {
         return 0;
     }
-    g_qsort_with_data(amounts, (int)count, sizeof(*amounts), by_amount, NULL);
+    g_qsort_with_data(amounts, (int)count, sizeof(*amounts), compare_u64_keys,
+                      NULL);
     return amounts[count - width];
 }
 

@@ -7,6 +7,7 @@
 #include "nodes/node_set.h"
 #include "nodes/service/service.h"
 #include "sim/protocols/scheduler/task_words.h"
+#include "sim/util/compare.h"
 
 /* @of is a TaskSpec or a TaskResources. */
 #define AMOUNT(of, kind)                                                       \
@@ -310,14 +311,6 @@ finish(void *family, SimTime end)
     census_text_tell(census);
 }
 
-static int
-compare_ids(const void *a, const void *b, G_GNUC_UNUSED void *data)
-{
-    const uint64_t *left = a, *right = b;
-
-    return (*left > *right) - (*left < *right);
-}
-
 static void
 free_task(void *task)
 {
@@ -331,7 +324,7 @@ make(Checks *checks, G_GNUC_UNUSED void *shared)
     Census *census = g_new0(Census, 1);
 
     census->checks = checks;
-    census->tasks = g_tree_new_full(compare_ids, NULL, NULL, free_task);
+    census->tasks = g_tree_new_full(compare_u64_keys, NULL, NULL, free_task);
     return census;
 }
 
@@ -357,15 +350,9 @@ destroy(void *family)
     g_free(census);
 }
 
-static bool
-always(G_GNUC_UNUSED const Expect *expect)
-{
-    return true;
-}
-
 static const CheckFamily family = {
     .name = "census",
-    .asked = always,
+    .asked = checks_always,
     .make = make,
     .free = destroy,
     .observe = observe,

@@ -13,6 +13,7 @@
 #include "sim/companion/trace_words.h"
 #include "sim/metrics/lower_bounds.h"
 #include "sim/scenario/scenario.h"
+#include "sim/util/compare.h"
 #include "sim/util/histogram.h"
 #include "sim/util/wait_trend.h"
 
@@ -183,14 +184,6 @@ host_of(ScriptChecks *self, NodeId id)
     return &g_array_index(self->hosts, ScriptHost, id);
 }
 
-static int
-by_key(const void *a, const void *b, G_GNUC_UNUSED void *data)
-{
-    uint64_t one = *(const uint64_t *)a, other = *(const uint64_t *)b;
-
-    return (one > other) - (one < other);
-}
-
 static void
 begin_operation(ScriptChecks *self, NodeId id, const char *name,
                 const uint64_t *values)
@@ -205,7 +198,7 @@ begin_operation(ScriptChecks *self, NodeId id, const char *name,
                             .blocks = values[SCRIPT_BEGUN_BLOCKS]};
     g_strlcpy(open->name, name, sizeof(open->name));
     if (host->open == NULL) {
-        host->open = g_tree_new_full(by_key, NULL, NULL, g_free);
+        host->open = g_tree_new_full(compare_u64_keys, NULL, NULL, g_free);
     }
     g_tree_replace(host->open, &open->key, open);
 }

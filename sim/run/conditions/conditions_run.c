@@ -6,11 +6,11 @@
 #include "sim/run/conditions/conditions.h"
 #include "sim/run/run_host_files.h"
 #include "sim/util/build_id.h"
+#include "sim/util/compare.h"
 
 static void add_options(Conditions *conditions, const RunFolder *folder);
 static void add_files(Conditions *conditions, const RunFolder *folder,
                       const char *inner);
-static gint by_name(gconstpointer left, gconstpointer right);
 
 Conditions *
 conditions_of_run(const RunFolder *folder)
@@ -85,7 +85,7 @@ add_files(Conditions *conditions, const RunFolder *folder, const char *inner)
             g_ptr_array_add(names, g_build_filename(inner, entry, NULL));
         }
     }
-    g_ptr_array_sort(names, by_name);
+    g_ptr_array_sort(names, compare_texts);
     for (unsigned i = 0; i < names->len; i++) {
         const char *name = names->pdata[i];
         g_autofree char *path = g_build_filename(folder->path, name, NULL);
@@ -101,10 +101,4 @@ add_files(Conditions *conditions, const RunFolder *folder, const char *inner)
             add_files(conditions, folder, name);
         }
     }
-}
-
-static gint
-by_name(gconstpointer left, gconstpointer right)
-{
-    return strcmp(*(char *const *)left, *(char *const *)right);
 }

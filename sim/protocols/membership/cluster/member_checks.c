@@ -142,12 +142,6 @@ on_apply(Reader *reader, uint64_t index, uint64_t term)
     }
 }
 
-static Slice
-payload(const Effect *probe)
-{
-    return probe->part_count > 0 ? probe->parts[0] : slice_of("", 0);
-}
-
 static AuditEvent
 read_event(Slice bytes, uint64_t index)
 {
@@ -190,9 +184,10 @@ static void
 on_command(Reader *reader, const Effect *probe)
 {
     const uint64_t *values = probe->probe.values;
-    g_autoptr(RosterRequest) request = values[0] == SERVICE_CLUSTER
-                                           ? roster_wire_request(payload(probe))
-                                           : NULL;
+    g_autoptr(RosterRequest) request =
+        values[0] == SERVICE_CLUSTER
+            ? roster_wire_request(record_payload(probe))
+            : NULL;
     const Proposal *entry = &reader->entry;
     AuditCommand command = {.request = request,
                             .index = entry->index,
@@ -219,7 +214,7 @@ on_command(Reader *reader, const Effect *probe)
     }
     if (reader->listener != NULL) {
         reader->listener(reader->listener_data, (ServiceNumber)values[0],
-                         &command, payload(probe), reader->event);
+                         &command, record_payload(probe), reader->event);
     }
     reader->event = (Slice){0};
 }
@@ -265,7 +260,7 @@ on_probe(Reader *reader, NodeId id, const Effect *probe)
         break;
     case PROBE_SERVICE_EVENT:
         if (first) {
-            reader->event = payload(probe);
+            reader->event = record_payload(probe);
         }
         break;
     case PROBE_SERVICE_COMMAND:
@@ -359,8 +354,9 @@ observe(void *family, const Record *record)
         }
         if (effect->probe.id == PROBE_EVENT_PROCESSED &&
             values[0] == SERVICE_CLUSTER) {
-            audit_events_processed(audit, id, values[1],
-                                   read_event(payload(effect), values[2]));
+            audit_events_processed(
+                audit, id, values[1],
+                read_event(record_payload(effect), values[2]));
         } else if (of_node) {
             on_probe(reader, id, effect);
         }

@@ -102,12 +102,6 @@ finish(void *family, SimTime at)
     }
 }
 
-static bool
-always(G_GNUC_UNUSED const Expect *expect)
-{
-    return true;
-}
-
 static void *
 make(Checks *checks, G_GNUC_UNUSED void *shared)
 {
@@ -136,7 +130,7 @@ text_payload(GString *out, G_GNUC_UNUSED const uint64_t *values, Slice bytes)
 
 static const CheckFamily family = {
     .name = "steps",
-    .asked = always,
+    .asked = checks_always,
     .make = make,
     .free = destroy,
     .observe = observe,

@@ -256,13 +256,6 @@ views_free(void *shared)
     g_free(views);
 }
 
-bool
-views_always(const Expect *expect)
-{
-    (void)expect;
-    return true;
-}
-
 static void
 totals(const void *family, MetricsEach function, void *data)
 {
@@ -297,7 +290,7 @@ keep(void *family)
 
 const CheckFamily views_family = {
     .name = "views",
-    .asked = views_always,
+    .asked = checks_always,
     .make = make,
     .facts = VIEWS_FACTS,
     .fact = on_fact,

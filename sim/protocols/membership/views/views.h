@@ -68,8 +68,6 @@ typedef struct Views {
 /* For CheckGroup. */
 void *views_new(Checks *checks);
 void views_free(void *shared);
-/* For CheckFamily.asked of families that only measure. */
-bool views_always(const Expect *expect);
 
 extern const CheckFamily views_family, views_order_family,
     views_agreement_family, views_detection_family, views_mistakes_family,

@@ -250,7 +250,7 @@ make(Checks *checks, void *shared)
 
 const CheckFamily views_detection_family = {
     .name = "detection",
-    .asked = views_always,
+    .asked = checks_always,
     .make = make,
     .facts = VIEWS_FACTS,
     .fact = on_fact,

@@ -187,7 +187,7 @@ make(Checks *checks, void *shared)
 
 const CheckFamily views_load_family = {
     .name = "load",
-    .asked = views_always,
+    .asked = checks_always,
     .make = make,
     .observe = observe,
     .facts = CHECK_BIT(FACT_CRASH) | CHECK_BIT(FACT_HALT),

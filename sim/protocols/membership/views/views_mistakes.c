@@ -83,7 +83,7 @@ make(Checks *checks, void *shared)
 
 const CheckFamily views_mistakes_family = {
     .name = "false positives",
-    .asked = views_always,
+    .asked = checks_always,
     .make = make,
     .probes = CHECK_PROBES(PROBE_VIEW),
     .probe = on_view,

@@ -376,7 +376,7 @@ destroy(void *family)
 
 const CheckFamily views_past_family = {
     .name = "the chart of views",
-    .asked = views_always,
+    .asked = checks_always,
     .make = make,
     .facts = (VIEWS_FACTS & ~CHECK_BIT(FACT_BLOCK)) | CHECK_BIT(FACT_RELEASE),
     .fact = on_fact,

@@ -377,12 +377,6 @@ save(const void *family, const char *folder, GError **error)
     return job_table_save(&((const Tally *)family)->table, folder, error);
 }
 
-static bool
-always(G_GNUC_UNUSED const Expect *expect)
-{
-    return true;
-}
-
 static void *
 make(Checks *checks, G_GNUC_UNUSED void *shared)
 {
@@ -429,7 +423,7 @@ summarise(const void *family, GString *out)
 }
 
 static const CheckFamily family = {.name = "jobs",
-                                   .asked = always,
+                                   .asked = checks_always,
                                    .make = make,
                                    .free = destroy,
                                    .observe = observe,
