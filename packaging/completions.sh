@@ -13,9 +13,11 @@ shell=$1
 program=$2
 name=$(basename "$program")
 
-# rows [VERB]: prints the rows of read_help.awk for the program or for a verb.
+# rows OPTION [VERB]: prints the rows of read_help.awk for the program or for a verb.
 rows() {
-    help=$("$program" "$@" --help) || exit
+    option=$1
+    shift
+    help=$("$program" "$@" "$option") || exit
     printf '%s\n' "$help" | awk -v verb="${1:-}" -v metrics="$metrics" \
         -f "$here/read_help.awk"
 }
@@ -27,15 +29,16 @@ names() {
 }
 
 metrics=
-table=$(rows)
+table=$(rows --help)
 if "$program" --help | grep -q 'VERB --help'; then
+    table=$(rows --help-all)
     metrics=$({
         names metrics 'metric|short' | grep -v '[A-Z]' # as in faults_KIND
         names faults kind | sed 's/^/faults_/; s/-/_/g'
     } | paste -s -d '|' -)
     for verb in $(printf '%s\n' "$table" | awk '$1 == "verb" { print $2 }'); do
         table="$table
-$(rows "$verb")"
+$(rows --help "$verb")"
     done
 fi
 printf '%s\n' "$table" | awk -F '\t' -f "$here/pass_options.awk" |

@@ -59,8 +59,8 @@ cmd_run(int argc, char **argv)
     int status;
 
     if (!command_parse(&argc, &argv, "SCENARIO",
-                       "seedbed run --set faults.nemesis=null -- npm test\n"
-                       "  seedbed run raft-partition --seed 7 --trace text",
+                       "seedbed run raft-partition --seed 7 --trace text\n"
+                       "  seedbed run --set faults.nemesis=null -- npm test",
                        entries, &given, 1, 1, operands, &status)) {
         return status;
     }

@@ -155,7 +155,7 @@ command_parse(int *argc, char ***argv, const char *synopsis,
                 g_option_context_get_help(context, TRUE, NULL);
 
             if (command_takes_compose(verb) || strcmp(verb, "replay") == 0) {
-                option_groups_print(help);
+                option_groups_print(help, strcmp(verb, "test") == 0);
             } else {
                 fputs(help, stdout);
             }

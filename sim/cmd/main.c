@@ -95,7 +95,30 @@ main_provide(const char *verb, int (*function)(int argc, char **argv))
 }
 
 static void
-usage(FILE *stream)
+print_verbs(FILE *stream, bool all)
+{
+    int column = all ? 0 : fprintf(stream, "Verbs:");
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(commands); i++) {
+        const Command *row = &commands[i];
+
+        if (all && row->name == NULL) {
+            fprintf(stream, "\n%s:\n", row->does);
+        } else if (all && row->main != NULL) {
+            fprintf(stream, "  %-9s %-11s %s\n", row->name, row->arguments,
+                    row->does);
+        } else if (row->main != NULL) {
+            column = column > 64 ? fprintf(stream, "\n      ") : column;
+            column += fprintf(stream, " %s", row->name);
+        }
+    }
+    fputs(all ? "\n" : "\n\n`seedbed --help-all` says what each verb does.\n",
+          stream);
+}
+
+/* Without @all, it fits a screen of 24 lines. */
+static void
+usage(FILE *stream, bool all)
 {
     fputs("Seedbed is a deterministic discrete-event simulator. It runs real\n"
           "code on a seeded virtual network: its own Raft, membership,\n"
@@ -105,29 +128,27 @@ usage(FILE *stream)
           "  seedbed run raft-chaos --seed 7     one run, with faults\n"
           "  seedbed replay out/raft-chaos/7     exactly the same run again\n"
           "  seedbed plot out/raft-chaos/7       pictures for a design review\n"
-          "  seedbed sweep raft-chaos --for 8h   a night of seeds\n\n"
-          "To find bugs with your Compose file and your tests:\n"
-          "  seedbed test -- npm test            tests on this machine\n"
-          "  seedbed test --run api -- pytest    as with `docker compose run`\n"
-          "  seedbed test --tests e2e            the service e2e runs them\n\n"
-          "Usage: seedbed VERB ...\n",
+          "  seedbed sweep raft-chaos --for 8h   a night of seeds\n\n",
           stream);
-    for (unsigned i = 0; i < G_N_ELEMENTS(commands); i++) {
-        if (commands[i].name == NULL) {
-            fprintf(stream, "\n%s:\n", commands[i].does);
-        } else if (commands[i].main != NULL) {
-            fprintf(stream, "  %-9s %-11s %s\n", commands[i].name,
-                    commands[i].arguments, commands[i].does);
-        }
+    if (scenario_source_translator != NULL) {
+        fputs("To find bugs with your Compose file and your tests:\n"
+              "  seedbed test -- npm test            tests on this machine\n"
+              "  seedbed test --run api -- pytest    as with `docker compose "
+              "run`\n"
+              "  seedbed test --tests e2e            the service e2e runs "
+              "them\n\n",
+              stream);
     }
-    fprintf(
-        stream,
-        "\n"
-        "A SCENARIO is a Compose file, a scenario file or a built-in name.\n"
-        "`seedbed VERB --help` lists the options of a verb. Exit "
-        "codes: 0 pass,\n"
-        "1 violated, 2 unknown, 254 bad arguments or scenario, 255 "
-        "internal error.\n");
+    fputs("Usage: seedbed VERB ...\n", stream);
+    print_verbs(stream, all);
+    fputs("`seedbed VERB --help` lists the options of a verb.\n", stream);
+    if (all) {
+        fputs("A SCENARIO is a Compose file, a scenario file or a built-in "
+              "name.\n"
+              "Exit codes: 0 pass, 1 violated, 2 unknown,\n"
+              "254 bad arguments or scenario, 255 internal error.\n",
+              stream);
+    }
 }
 
 /* Returns @status, or RUN_INTERNAL if standard output could not be written. */
@@ -241,12 +262,12 @@ main(int argc, char **argv)
     /* If the caller ignores it, the status of each child is lost. */
     signal(SIGCHLD, SIG_DFL);
     if (argc < 2) {
-        usage(stderr);
+        usage(stderr, false);
         return RUN_BAD_ARGUMENTS;
     }
     if (strcmp(argv[1], "--help") == 0 || strcmp(argv[1], "-h") == 0 ||
-        strcmp(argv[1], "help") == 0) {
-        usage(stdout);
+        strcmp(argv[1], "help") == 0 || strcmp(argv[1], "--help-all") == 0) {
+        usage(stdout, strcmp(argv[1], "--help-all") == 0);
         return printed(0);
     }
     if (argc > 2 && strcmp(argv[1], DEBUGGER_WRAPPER) == 0) {

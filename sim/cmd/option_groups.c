@@ -7,20 +7,23 @@
 #include <stdio.h>
 #include <string.h>
 
-#define HEADING "\nOptions:\n"
+#define HEADING  "\nOptions:\n"
+#define SERVICES 3
 
 /* An option belongs to the first group whose pattern matches its name. */
 static const struct {
     const char *title, *names;
 } groups[] = {
-    {"Choose the services and tests",
-     "file|env-file|profile|project-name|without|tests|run|exec=SERVICE|"
-     "entrypoint|setup|job|matrix|step"},
-    {"Look inside the run", "until|exec|copy|limit|gdb|attach|print-trace"},
+    {"Look inside the run",
+     "until|exec=NODE|copy|limit|gdb|attach|print-trace"},
     {"Choose the seeds and the effort",
      "seeds?|repeat|for|jobs|fail-fast|shard|resume|restart"},
     {"Change the scenario and its faults",
      "set|plan|guided|beyond-budget|bug|program|program-of|only|skip"},
+    [SERVICES] =
+        {"Choose the services and tests",
+         "file|env-file|profile|project-name|without|tests|run|exec=SERVICE|"
+         "entrypoint|setup|job|matrix|step"},
     {"Judge and compare", "strict|known|canary|vary|against|since"},
     {"Write the results",
      "out|no-out|junit|csv|json|quiet|verbose|trace|capture"},
@@ -28,7 +31,7 @@ static const struct {
 };
 
 void
-option_groups_print(const char *help)
+option_groups_print(const char *help, bool services_first)
 {
     const char *heading = strstr(help, HEADING);
     g_auto(GStrv) parts = NULL; /* the options, and the text after them */
@@ -38,7 +41,9 @@ option_groups_print(const char *help)
     printf("%.*s", (int)(heading - help), help);
     parts = g_strsplit(heading + strlen(HEADING), "\n\n", 2);
     lines = g_strsplit(parts[0], "\n", 0);
-    for (unsigned i = 0; i < G_N_ELEMENTS(groups); i++) {
+    for (int turn = services_first ? -1 : 0; turn < (int)G_N_ELEMENTS(groups);
+         turn++) {
+        int i = turn < 0 ? SERVICES : turn;
         g_autofree char *pattern =
             g_strdup_printf("^  (-., )?--(%s)[= ]", groups[i].names);
         unsigned count = 0;

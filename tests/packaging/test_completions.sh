@@ -64,7 +64,7 @@ export SEEDBED_SCENARIOS="$scenarios"
 shared=$(cd "$srcdir" && find sim/cmd nodes/connect -name '*.c' ! -name 'cmd_*' |
     while read -r file; do tables "$file"; done
     sed -nE 's/^    \{"([a-z-]+)", ".*/\1/p' sim/compose/compose_options.c)
-for verb in $("$seedbed" --help | sed -n 's/^  \([a-z]*\)  .*/\1/p'); do
+for verb in $("$seedbed" --help-all | sed -n 's/^  \([a-z]*\)  .*/\1/p'); do
     [ "$verb" = sbatch ] || accepts "$verb" "$verb"
 done
 # Before its scenario, sbatch passes any other option to Slurm.

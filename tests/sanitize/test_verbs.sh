@@ -7,7 +7,7 @@ set -eu
 requires /usr/bin/python3
 enable_tools
 export SEEDBED_SCENARIOS="$scenarios"
-"$seedbed" --help | sed -n 's/^  \([a-z]*\)  .*/\1/p' >missing
+"$seedbed" --help-all | sed -n 's/^  \([a-z]*\)  .*/\1/p' >missing
 grep -qx run missing || fail "found no verbs in the help"
 
 # CODE VERB ARGUMENT...

@@ -165,12 +165,19 @@ for verb in run replay verify bisect plot bugs list; do
     says "^  seedbed $verb"
     [ "$(grep -n '^Example:$' stdout | cut -d: -f1)" -le 4 ] ||
         fail "$verb --help does not begin with an example"
-    expect 0 "$seedbed" --help
+    expect 0 "$seedbed" --help-all
     says "^  $verb "
 done
 head -n 1 stdout | grep -q '^Seedbed is a deterministic' || fail "--help does not begin with the simulator"
 grep -A1 '^Find bugs:$' stdout | grep -q '^  test ' || fail "verbs are not grouped"
+expect 0 "$seedbed" --help
+says '^Verbs: test .* accept'
+says 'seedbed --help-all'
+awk 'NR > 24 || length > 80 { exit 1 }' stdout || fail "--help does not fit a screen"
+expect 0 "$seedbed" run --help
+grep -m 1 '^  -' stdout | grep -q -- --seed= || fail "run --help does not begin with --seed"
 expect 0 "$seedbed" test --help
+grep -m 1 '^Choose' stdout | grep -q services || fail "test --help does not begin with the services"
 sed -n '/^Write the results:$/,/^$/p' stdout | grep -q -- --junit ||
     fail "options are not grouped"
 expect 0 "$seedbed" --version

@@ -33,7 +33,7 @@ verbs_without() {
 }
 
 # Each verb has the options that the page explains for it, and no others.
-"$seedbed" --help >help
+"$seedbed" --help-all >help
 verbs=$(sed -n 's/^  \([a-z]*\)  .*/\1/p' help)
 [ "$(echo "$verbs" | wc -l)" -ge 12 ] || fail "verbs: $verbs"
 for verb in $verbs; do
