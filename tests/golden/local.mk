@@ -18,6 +18,12 @@ EXTRA_DIST += %D%/long.txt %D%/README.md %D%/linux
 # The test of a build with --disable-linux.
 EXTRA_DIST += %D%/without_linux.sh
 .PHONY: check-core
-check-core: simulator
+check-core: all
+	rm -rf installed-core
+	$(MAKE) $(AM_MAKEFLAGS) install DESTDIR=$(abs_builddir)/installed-core >/dev/null
+	grep -q shrink installed-core$(bashdir)/seedbed
+	test -s installed-core$(man1dir)/seedbed.1
+	installed-core$(bindir)/seedbed run echo-ring --no-out --quiet
+	rm -rf installed-core
 	srcdir=$(srcdir) $(srcdir)/%D%/without_linux.sh
 	$(srcdir)/%D%/run_once.sh ./seedbed
