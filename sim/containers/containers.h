@@ -22,10 +22,14 @@ void world_services_begin(World *world);
 
 extern const struct CellKernelOps cell_kernel_ops;
 
-/* world_kernel_points.c; WorldPlugin describes the first three. */
+/* world_kernel_points.c */
 void world_points_tell(World *world);
+/* Lets the world note the points that nodes reach while random faults may
+ * begin, since the last point of the plan. It does not change the run. */
 void world_points_collect(World *world);
-void world_points_write(const World *world, char *text, size_t size);
+/* Stores as many as fit, each as a line: how often it was reached, one node and
+ * time of the plan at which it was, and the point. */
+void world_points_text(const World *world, char *text, size_t size);
 extern const WorldPart world_points_part;
 /* Tells the kernel that the fault of a call begins, or that it ends. */
 void world_points_tell_call(World *world, Active *active, bool begins);
@@ -40,7 +44,10 @@ bool world_hosts_replace_next(World *world, Active *active);
 
 /* world_requests.c */
 void world_requests_begin(World *world);
-void world_requests_list_places(World *world);
+/* Notes that @host has passed @point at @at, a time of the run. */
+void world_places_note(World *world, SimTime at, NodeId host,
+                       const char *point);
+void world_requests_list_places(World *world, WorldPlaces *places);
 /* Begins the waiting line at once, if it delays the stream of a replica. */
 void world_requests_hold_stream(World *world, Active *active);
 /* Carries out a fault with FAULT_REQUEST. */

@@ -163,6 +163,12 @@ make(World *world)
     world_setup_begin(world);
     world_hosts_begin(world);
     world_services_begin(world);
+    if (world->shared->reads_requests) {
+        world_requests_begin(world);
+    }
+    if (world->shared->lists_points) {
+        world_points_collect(world);
+    }
 }
 
 __attribute__((constructor)) static void
@@ -170,10 +176,7 @@ plug_in(void)
 {
     world_plugin = (WorldPlugin){
         .make = make,
-        .read_requests = world_requests_begin,
         .tell_points = world_points_tell,
-        .list_points = world_points_collect,
-        .write_points = world_points_write,
         .list_places = world_requests_list_places,
         .replace_images = world_hosts_replace_next,
         .leave_image = leave_image,

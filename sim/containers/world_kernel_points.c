@@ -184,10 +184,12 @@ world_points_collect(World *world)
 }
 
 void
-world_points_write(const World *world, char *text, size_t size)
+world_points_text(const World *world, char *text, size_t size)
 {
-    GTreeNode *node = g_tree_node_first(world->points);
+    GTreeNode *node =
+        world->points != NULL ? g_tree_node_first(world->points) : NULL;
 
+    text[0] = '\0';
     for (size_t used = 0; node != NULL && used + 2 * NAME_SIZE_MAX < size;
          node = g_tree_node_next(node)) {
         const WorldPoint *point = g_tree_node_value(node);

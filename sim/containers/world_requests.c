@@ -254,6 +254,41 @@ lingers(World *world, SimTime now)
     return false;
 }
 
+/* Adds one place, whose time is still that of the run. */
+static void
+add_place(World *world, WorldPlace place, const char *point)
+{
+    if (place.at <= world->origin || place.at == SIM_NEVER) {
+        return;
+    }
+    /* The beginning of a statement is a point, too. */
+    for (size_t i = 0; i < sizeof place.point - 1 && g_ascii_isprint(point[i]);
+         i++) {
+        place.point[i] = point[i];
+    }
+    g_strchomp(place.point);
+    place.at = world_plan_time(world, place.at);
+    world->places = world->places ?: g_array_new(FALSE, FALSE, sizeof place);
+    g_array_append_val(world->places, place);
+}
+
+void
+world_places_note(World *world, SimTime at, NodeId host, const char *point)
+{
+    if (world->places == NULL || world->places->len < WORLD_PLACES_MAX) {
+        add_place(world, (WorldPlace){at, host, .before = true}, point);
+        add_place(world, (WorldPlace){at, host, .before = false}, point);
+    }
+}
+
+static int
+by_time(gconstpointer one, gconstpointer other)
+{
+    const WorldPlace *a = one, *b = other;
+
+    return (a->at > b->at) - (a->at < b->at);
+}
+
 static void
 add_request(World *world, const Exchange *exchange)
 {
@@ -266,23 +301,29 @@ add_request(World *world, const Exchange *exchange)
         .variant = (uint8_t)(exchange->idle + 2 * (exchange->write != NULL))};
 
     if (exchange->end != EXCHANGE_REFUSED && exchange->end != EXCHANGE_PUSHED) {
-        world_places_add(world, place, point);
+        add_place(world, place, point);
     }
     if (exchange->end == EXCHANGE_ANSWERED ||
         exchange->end == EXCHANGE_PUSHED) {
         place.at = exchange->ended;
         place.before = false;
-        world_places_add(world, place, point);
+        add_place(world, place, point);
     }
 }
 
 void
-world_requests_list_places(World *world)
+world_requests_list_places(World *world, WorldPlaces *places)
 {
     const GPtrArray *requests = world_requests_all(world);
 
     for (unsigned i = 0; i < MIN(requests->len, WORLD_PLACES_MAX / 2); i++) {
         add_request(world, requests->pdata[i]);
+    }
+    if (world->places != NULL) {
+        g_array_sort(world->places, by_time); /* stable */
+        places->count = MIN(world->places->len, WORLD_PLACES_MAX);
+        memcpy(places->items, world->places->data,
+               places->count * sizeof(WorldPlace));
     }
 }
 

@@ -157,6 +157,7 @@ typedef struct CellWorld {
     NodeId fatal_node;
     uint64_t fatal_input;
     const CarrierDeath *fatal_death;
+    bool lists_points, reads_requests; /* see EngineConfig */
     /* From the WorldPlugin, for Linux programs: */
     const struct FlowOps *flows;
     const struct CellKernelOps *kernels;

@@ -438,6 +438,8 @@ engine_new(const EngineConfig *config, GError **error)
                     .own_seed = config->seed,
                     .explore = config->explore,
                     .host_count = hosts,
+                    .lists_points = config->lists_points,
+                    .reads_requests = config->reads_requests,
                     .fatal_node = config->fatal_node,
                     .fatal_input = config->fatal_input,
                     .fatal_death = config->fatal_death};
@@ -452,12 +454,6 @@ engine_new(const EngineConfig *config, GError **error)
     }
     engine->world = world_new(&engine->shared, config->plan, engine->queue);
     world_judge_orders(engine->world, judge_order, engine);
-    if (config->reads_requests) {
-        world_requests_read(engine->world);
-    }
-    if (config->lists_points) {
-        world_points_list(engine->world);
-    }
     return engine;
 }
 

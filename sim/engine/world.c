@@ -69,17 +69,6 @@ world_skip(World *world, const Record *record)
     }
 }
 
-void
-world_requests_read(World *world)
-{
-    if (world_plugin.read_requests != NULL) {
-        world_plugin.read_requests(world);
-    } else if (world->error == NULL) {
-        world->error =
-            g_strdup("the run has to read requests, " SCENARIO_NEEDS_LINUX);
-    }
-}
-
 bool
 world_handle(World *world, const Event *event, Record *record)
 {
@@ -707,16 +696,17 @@ world_new(CellWorld *shared, const Plan *plan, Queue *queue)
     }
     world_count_configured(world);
     world_waits_begin(world);
+    shared->reads_requests |= plan_point_has_requests(plan) ||
+                              shared->scenario->expect.back_within > 0;
     if (world_plugin.make != NULL) {
         world_plugin.make(world);
+    } else if (shared->reads_requests) {
+        world->error =
+            g_strdup("the run has to read requests, " SCENARIO_NEEDS_LINUX);
     }
     world->shares = shared_start_awaits_clients(shared->scenario) &&
                     shared_start_is_shared(shared->scenario, shared->own_seed);
     world_bursts_begin(world);
-    if (plan_point_has_requests(plan) ||
-        shared->scenario->expect.back_within > 0) {
-        world_requests_read(world);
-    }
     world->calm_at = SIM_NEVER;
     return world;
 }

@@ -45,19 +45,11 @@ const Fault *world_line_reached(const World *world, unsigned index,
  * was aimed, and no stall has begun. */
 char *world_plan_text(const World *world);
 
-/* Lets the world note the points that nodes reach while random faults may
- * begin, since the last point of the plan. It does not change the run. */
-void world_points_list(World *world);
-/* Stores as many as fit, each as a line: how often it was reached, one node and
- * time of the plan at which it was, and the point. */
-void world_points_text(const World *world, char *text, size_t size);
-
 /* A fault can wait for a request that comes this long after the tests. */
 #define WORLD_REQUESTS_LATE (3 * SIM_S)
-/* Lets the world read all requests, as it does if one is a point of the plan.
- * Call it before the start. It does not change the run. */
-void world_requests_read(World *world);
-/* Returns them as exchange_log_all() does. */
+/* Returns the requests as exchange_log_all() does. The world reads them with
+ * EngineConfig.reads_requests, or if one is a point of the plan. That does not
+ * change the run. */
 const GPtrArray *world_requests_all(const World *world);
 
 /* Returns the moment from which the times of the plan count. That is 0 unless

@@ -1,34 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Merges the requests of a run with the points that its kernels have stated. */
+/* Lists the faults that have struck. A plugin adds the places. */
 #include "sim/engine/world_places.h"
 
 #include "sim/engine/world_private.h"
-
-void
-world_places_add(World *world, WorldPlace place, const char *point)
-{
-    if (place.at <= world->origin || place.at == SIM_NEVER) {
-        return;
-    }
-    /* The beginning of a statement is a point, too. */
-    for (size_t i = 0; i < sizeof place.point - 1 && g_ascii_isprint(point[i]);
-         i++) {
-        place.point[i] = point[i];
-    }
-    g_strchomp(place.point);
-    place.at = world_plan_time(world, place.at);
-    world->places = world->places ?: g_array_new(FALSE, FALSE, sizeof place);
-    g_array_append_val(world->places, place);
-}
-
-void
-world_places_note(World *world, SimTime at, NodeId host, const char *point)
-{
-    if (world->places == NULL || world->places->len < WORLD_PLACES_MAX) {
-        world_places_add(world, (WorldPlace){at, host, .before = true}, point);
-        world_places_add(world, (WorldPlace){at, host, .before = false}, point);
-    }
-}
 
 static WorldStrike
 strike_of(const World *world, const Active *active)
@@ -50,14 +24,6 @@ strike_of(const World *world, const Active *active)
     return strike;
 }
 
-static int
-by_time(gconstpointer one, gconstpointer other)
-{
-    const WorldPlace *a = one, *b = other;
-
-    return (a->at > b->at) - (a->at < b->at);
-}
-
 void
 world_places_take(World *world, WorldPlaces *places)
 {
@@ -71,16 +37,7 @@ world_places_take(World *world, WorldPlaces *places)
                 strike_of(world, active);
         }
     }
-    if (world->points == NULL) {
-        return;
-    }
-    if (world->exchanges != NULL) {
-        world_plugin.list_places(world);
-    }
-    if (world->places != NULL) {
-        g_array_sort(world->places, by_time); /* stable */
-        places->count = MIN(world->places->len, WORLD_PLACES_MAX);
-        memcpy(places->items, world->places->data,
-               places->count * sizeof(WorldPlace));
+    if (world->points != NULL && world->exchanges != NULL) {
+        world_plugin.list_places(world, places);
     }
 }

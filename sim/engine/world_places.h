@@ -39,11 +39,6 @@ typedef struct WorldPlaces {
     WorldPlace items[WORLD_PLACES_MAX]; /* the first ones, by time */
 } WorldPlaces;
 
-/* Notes that @host has passed @point at @at, a time of the run. */
-void world_places_note(World *world, SimTime at, NodeId host,
-                       const char *point);
-/* Adds one place, whose time is still that of the run. */
-void world_places_add(World *world, WorldPlace place, const char *point);
 /* Call it once, after the run. Unless that lists points and reads requests,
  * @places gets only the strikes. */
 void world_places_take(World *world, WorldPlaces *places);

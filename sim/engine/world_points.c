@@ -65,20 +65,3 @@ world_line_reached(const World *world, unsigned index, bool *reached)
                                                : active->reached_by != 0;
     return active->fault;
 }
-
-void
-world_points_list(World *world)
-{
-    if (world_plugin.list_points != NULL) {
-        world_plugin.list_points(world);
-    }
-}
-
-void
-world_points_text(const World *world, char *text, size_t size)
-{
-    text[0] = '\0';
-    if (world->points != NULL) {
-        world_plugin.write_points(world, text, size);
-    }
-}

@@ -9,6 +9,7 @@
 #include "sim/engine/statements.h"
 #include "sim/engine/waits.h"
 #include "sim/engine/world.h"
+#include "sim/engine/world_places.h"
 
 /* A line of the plan, from its beginning to its end. */
 typedef struct Active {
@@ -107,14 +108,10 @@ typedef struct WorldKind {
 typedef struct WorldPlugin {
     /* Adds the parts that the scenario needs. */
     void (*make)(World *world);
-    void (*read_requests)(World *world);
     /* Active.watched of a line has changed. */
     void (*tell_points)(World *world);
-    /* They do the work of world_points_list() and world_points_text(). */
-    void (*list_points)(World *world);
-    void (*write_points)(const World *world, char *text, size_t size);
-    /* Calls world_places_add() for the requests so far. */
-    void (*list_places)(World *world);
+    /* Fills in the items of @places. */
+    void (*list_places)(World *world, WorldPlaces *places);
     /* Begins to replace the images of Active.queued, one by one. */
     bool (*replace_images)(World *world, Active *active);
     /* Gives @cell a new container, in place of that of the image @old. */

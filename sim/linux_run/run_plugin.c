@@ -5,6 +5,7 @@
 #include "sim/commands/command_progress.h"
 #include "sim/commands/command_waits.h"
 #include "sim/commands/commands_companion.h"
+#include "sim/containers/containers.h"
 #include "sim/containers/exchange_log.h"
 #include "sim/containers/world_services.h"
 #include "sim/containers/world_visit.h"
@@ -178,6 +179,8 @@ close_files(RunObserver *observer, RunResult *result, const char *folder,
     g_autofree RunPluginState *self = g_steal_pointer(&observer->plugin_state);
     g_autoptr(GPtrArray) opened = g_steal_pointer(&observer->host_files);
 
+    world_points_text(engine_world(observer->engine), result->points,
+                      sizeof result->points);
     hang_free(self->hang);
     damaged_files_free(self->damaged_files);
     explanation_free(self->explanation);

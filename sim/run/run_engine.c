@@ -99,8 +99,6 @@ run_engine_body(void *data)
             }
             work->result->stall = stall;
             status = status ?: (int)work->result->verdict;
-            world_points_text(engine_world(engine), work->result->points,
-                              sizeof work->result->points);
             work->result->mutation_times = mutant_times();
             run_watch_finish(here.watch, work->result);
             status = visit(work, engine, status, &error);
