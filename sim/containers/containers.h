@@ -55,4 +55,10 @@ void world_requests_apply(World *world, Active *active);
 /* Makes the next call of world_sender_twin() for @active. */
 void world_requests_twin(World *world, Active *active);
 
+/* Returns false if the run up to @now, the end of the last piece, may depend on
+ * later lines of the plan. */
+bool world_may_replace_plan(const World *world, SimTime now);
+/* Call it after engine_replace_plan(). */
+void world_replace_plan(World *world, const Plan *plan);
+
 #endif

@@ -8,6 +8,7 @@ libsim_a_SOURCES += %D%/tcp_idle.c
 libsim_a_SOURCES += %D%/tcp_socket.c
 libsim_a_SOURCES += %D%/tcp_timer.c
 libsim_a_SOURCES += %D%/world_hosts.c
+libsim_a_SOURCES += %D%/world_replace.c
 libsim_a_SOURCES += %D%/world_requests.c
 libsim_a_SOURCES += %D%/world_sender.c %D%/world_sender.h
 libsim_a_SOURCES += %D%/world_setup.c

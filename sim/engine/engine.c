@@ -155,13 +155,7 @@ engine_end_shared_start(Engine *engine)
     world_bursts_release(engine->world);
 }
 
-bool
-engine_may_replace_plan(const Engine *engine, SimTime now)
-{
-    return world_may_replace_plan(engine->world, now);
-}
-
-bool
+World *
 engine_replace_plan(Engine *engine, const Plan *plan, uint64_t seed)
 {
     g_assert(engine->window == NULL &&
@@ -169,8 +163,7 @@ engine_replace_plan(Engine *engine, const Plan *plan, uint64_t seed)
                  engine->shared.seed);
     engine->config.plan = plan;
     engine->config.seed = engine->shared.own_seed = seed;
-    world_replace_plan(engine->world, plan);
-    return check_programs(engine, plan, NULL);
+    return check_programs(engine, plan, NULL) ? engine->world : NULL;
 }
 
 uint64_t

@@ -72,12 +72,10 @@ void engine_redraw(Engine *engine, SimTime at, unsigned number, uint64_t salt);
 /* Ends a shared start: from now on, random numbers come from the run's own
  * seed. Call this between two pieces. */
 void engine_end_shared_start(Engine *engine);
-/* Returns false if the run up to @now, the end of the last piece, may depend on
- * later lines of the plan. */
-bool engine_may_replace_plan(const Engine *engine, SimTime now);
 /* Goes on as if the run had begun with @plan and @seed. Both must give the same
- * run so far. @plan is borrowed. Returns false if the programs refuse it. */
-bool engine_replace_plan(Engine *engine, const Plan *plan, uint64_t seed);
+ * run so far. @plan is borrowed. Returns the world, for
+ * world_replace_plan(), or NULL if the programs refuse the plan. */
+World *engine_replace_plan(Engine *engine, const Plan *plan, uint64_t seed);
 uint64_t engine_record_count(const Engine *engine);
 /* Returns the time of the next event. */
 SimTime engine_next_at(const Engine *engine);

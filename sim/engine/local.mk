@@ -41,7 +41,6 @@ libsim_a_SOURCES += %D%/world_core.c %D%/world_guide.c %D%/world_orders.c
 libsim_a_SOURCES += %D%/world_places.c %D%/world_places.h
 libsim_a_SOURCES += %D%/world_points.c
 libsim_a_SOURCES += %D%/world_private.h
-libsim_a_SOURCES += %D%/world_replace.c
 libsim_a_SOURCES += %D%/world_state.c
 libsim_a_SOURCES += %D%/world_waits.c
 

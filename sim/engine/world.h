@@ -66,9 +66,6 @@ void world_start(World *world);
 void world_redraw(World *world, SimTime at, unsigned number, uint64_t salt);
 /* Gives all cells the random numbers of the run's own seed. */
 void world_end_shared_start(World *world);
-/* See engine_may_replace_plan() and engine_replace_plan(). */
-bool world_may_replace_plan(const World *world, SimTime now);
-void world_replace_plan(World *world, const Plan *plan);
 /* Call it when the run could end at @now. Returns true if it must go on for
  * expect.back_within. The first such call ends the faults. */
 bool world_recovery_awaits(World *world, SimTime now);

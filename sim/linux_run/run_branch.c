@@ -18,6 +18,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "sim/containers/containers.h"
 #include "sim/linux/mailbox.h"
 #include "sim/linux_carrier/cluster_linux.h"
 #include "sim/linux_carrier/linux_snapshot.h"
@@ -123,6 +124,7 @@ static void
 take_over(Branch *self, RunHere *here)
 {
     Scenario *next = read_request(self);
+    World *world;
 
     SWAP(self->scenario->timed, next->timed);
     SWAP(self->scenario->rates, next->rates);
@@ -135,10 +137,12 @@ take_over(Branch *self, RunHere *here)
     self->options.visit = self->request.options.visit;
     self->options.visit_user = self->request.options.visit_user;
     self->resumed_at = here->now;
-    if (!engine_replace_plan(here->engine, self->work.plan,
-                             self->options.seed)) {
+    world =
+        engine_replace_plan(here->engine, self->work.plan, self->options.seed);
+    if (world == NULL) {
         leave(FAILED);
     }
+    world_replace_plan(world, self->work.plan);
 }
 
 static SimTime
@@ -386,7 +390,7 @@ drive(RunBody *work, RunHere *here)
          began = real_clock_now()) {
         self->way_ns += real_clock_now() - began;
         if (here->now <= kept_at || !pays(self, here) ||
-            !engine_may_replace_plan(here->engine, here->now)) {
+            !world_may_replace_plan(engine_world(here->engine), here->now)) {
             break;
         }
         bytes = self->depth < MAILBOX_SNAPSHOTS_MAX ? reserve(self) : 0;

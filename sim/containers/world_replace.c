@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Replaces the lines of the plan that have not begun, for the future of a
  * snapshot. A line has no effect on the events before it. */
-#include "sim/engine/world_private.h"
+#include "sim/containers/containers.h"
 
 #include "sim/engine/cell_private.h"
 
