@@ -26,11 +26,8 @@ int
 cmd_bisect(int argc, char **argv)
 {
     gboolean json = FALSE, quiet = FALSE;
-    const GOptionEntry entries[] = {{"json", 0, 0, G_OPTION_ARG_NONE, &json,
-                                     "print one JSON object and nothing else",
-                                     NULL},
-                                    {"quiet", 'q', 0, G_OPTION_ARG_NONE, &quiet,
-                                     "print nothing but errors", NULL},
+    const GOptionEntry entries[] = {COMMAND_JSON(&json),
+                                    COMMAND_QUIET(&quiet),
                                     {NULL, 0, 0, 0, NULL, NULL, NULL}};
     g_autoptr(RunFolder) a = NULL;
     g_autoptr(RunFolder) b = NULL;

@@ -3,12 +3,10 @@
  * measures how soon each is found. */
 #include <inttypes.h>
 #include <json-glib/json-glib.h>
-#include <signal.h>
 #include <stdio.h>
 #include <unistd.h>
 
 #include "nodes/bugs.h"
-#include "nodes/quantity.h"
 #include "nodes/tables/json_tokens.h"
 #include "sim/cmd/command.h"
 #include "sim/search/bugs_measure.h"
@@ -25,16 +23,11 @@ typedef struct Given {
     char *tries, *cap, *seeds, *jobs, *shrink, *out;
 } Given;
 
-static volatile int stop;
-
 static bool judge(const Given *given, BugsMeasureOptions *options);
-static bool number(const char *option, const char *text, uint64_t high,
-                   uint64_t *value);
 static int *chosen(char **names, unsigned *count);
 static int measure(const Given *given);
 static int conclude(const Given *given, const BugsMeasureOptions *options,
                     const GArray *tries);
-static void on_interrupt(int signal);
 static void show(void *user, const BugsMeasureProgress *progress);
 static void print_table(void);
 static void print_json(void);
@@ -45,8 +38,7 @@ cmd_bugs(int argc, char **argv)
 {
     Given given = {0};
     const GOptionEntry entries[] = {
-        {"json", 0, 0, G_OPTION_ARG_NONE, &given.json,
-         "print one JSON object and nothing else", NULL},
+        COMMAND_JSON(&given.json),
         {"measure", 0, 0, G_OPTION_ARG_NONE, &given.measure,
          "measure how many seeds and CPU-seconds it takes to find each bug "
          "(the build needs --enable-bugs)",
@@ -67,8 +59,7 @@ cmd_bugs(int argc, char **argv)
          "the folder for README.md, bugs.csv and finished tries; tries found "
          "there are not repeated (default out/bugs)",
          "DIR"},
-        {"quiet", 'q', 0, G_OPTION_ARG_NONE, &given.quiet,
-         "print nothing but errors", NULL},
+        COMMAND_QUIET(&given.quiet),
         {NULL, 0, 0, 0, NULL, NULL, NULL}};
     int status;
 
@@ -105,9 +96,7 @@ measure(const Given *given)
                                   .cap_ns = 300 * SIM_S,
                                   .seeds_most = BUGS_MEASURE_SEEDS,
                                   .out = given->out != NULL ? given->out
-                                                            : "out/bugs",
-                                  .stop = &stop};
-    struct sigaction action = {.sa_handler = on_interrupt};
+                                                            : "out/bugs"};
     g_autofree int *bugs = NULL;
     g_autoptr(GArray) tries = NULL;
     GError *error = NULL;
@@ -125,8 +114,7 @@ measure(const Given *given)
     if (!given->quiet && !given->json) {
         options.progress = show;
     }
-    sigaction(SIGINT, &action, NULL);
-    sigaction(SIGTERM, &action, NULL);
+    options.stop = command_catch_stop();
     tries = bugs_measure(&options, &error);
     if (options.progress != NULL && isatty(STDERR_FILENO)) {
         terminal_redraw("%s", "");
@@ -182,42 +170,23 @@ judge(const Given *given, BugsMeasureOptions *options)
 {
     uint64_t tries = options->tries, jobs = 0, shrink = options->shrink;
 
-    if (!number("tries", given->tries, 1000, &tries) ||
-        !number("jobs", given->jobs, 1024, &jobs) ||
-        !number("seeds", given->seeds, BUGS_MEASURE_SEEDS,
-                &options->seeds_most)) {
+    if (!command_option_number(VERB, "--tries", given->tries, 1, 1000,
+                               &tries) ||
+        !command_option_number(VERB, "--jobs", given->jobs, 1, 1024, &jobs) ||
+        !command_option_number(VERB, "--seeds", given->seeds, 1,
+                               BUGS_MEASURE_SEEDS, &options->seeds_most)) {
         return false;
     }
-    if (given->shrink != NULL &&
-        !command_number(given->shrink, 0, 1000, &shrink)) {
-        command_complain(VERB, "--shrink: found '%s', expected 0 to 1000",
-                         given->shrink);
-        return false;
-    }
-    if (given->cap != NULL &&
-        (!quantity_duration(given->cap, &options->cap_ns, NULL) ||
-         options->cap_ns == 0)) {
-        command_complain(VERB,
-                         "--cap: found '%s', expected a time such as "
-                         "\"300 s\"",
-                         given->cap);
+    if (!command_option_number(VERB, "--shrink", given->shrink, 0, 1000,
+                               &shrink) ||
+        !command_option_time(VERB, "--cap", given->cap, "\"300 s\"",
+                             &options->cap_ns)) {
         return false;
     }
     options->tries = (unsigned)tries;
     options->jobs = (unsigned)jobs;
     options->shrink = (unsigned)shrink;
     return true;
-}
-
-static bool
-number(const char *option, const char *text, uint64_t high, uint64_t *value)
-{
-    if (text == NULL || command_number(text, 1, high, value)) {
-        return true;
-    }
-    command_complain(VERB, "--%s: found '%s', expected 1 to %" PRIu64, option,
-                     text, high);
-    return false;
 }
 
 /* Returns the numbers of the bugs in @names, or of all bugs if it is NULL.
@@ -249,13 +218,6 @@ chosen(char **names, unsigned *count)
         }
     }
     return bugs;
-}
-
-static void
-on_interrupt(int signal)
-{
-    (void)signal;
-    stop = 1;
 }
 
 /* Prints the last try. On a terminal, it replaces the line before. */

@@ -132,10 +132,8 @@ parse(int argc, char **argv, Question *question, int *status)
         {"svg", 0, 0, G_OPTION_ARG_FILENAME, &question->svg,
          "draw the operations that cannot be ordered, or the first anomaly",
          "FILE"},
-        {"json", 0, 0, G_OPTION_ARG_NONE, &question->json,
-         "print one JSON object and nothing else", NULL},
-        {"quiet", 'q', 0, G_OPTION_ARG_NONE, &question->quiet,
-         "print nothing but errors", NULL},
+        COMMAND_JSON(&question->json),
+        COMMAND_QUIET(&question->quiet),
         {NULL, 0, 0, 0, NULL, NULL, NULL}};
 
     return command_parse(&argc, &argv, "HISTORY",

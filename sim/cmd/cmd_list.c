@@ -142,8 +142,7 @@ cmd_list(int argc, char **argv)
 {
     gboolean json = FALSE, manual = FALSE;
     const GOptionEntry entries[] = {
-        {"json", 0, 0, G_OPTION_ARG_NONE, &json,
-         "print one JSON object and nothing else", NULL},
+        COMMAND_JSON(&json),
         {"man", 0, 0, G_OPTION_ARG_NONE, &manual,
          "with keys: print the manual page, as roff", NULL},
         {NULL, 0, 0, 0, NULL, NULL, NULL}};

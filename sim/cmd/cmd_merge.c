@@ -22,10 +22,8 @@ cmd_merge(int argc, char **argv)
          "leave out parts with other settings than the oldest, and merge the "
          "rest",
          NULL},
-        {"json", 0, 0, G_OPTION_ARG_NONE, &output.json,
-         "print one JSON object and nothing else", NULL},
-        {"quiet", 'q', 0, G_OPTION_ARG_NONE, &output.quiet,
-         "print nothing but errors", NULL},
+        COMMAND_JSON(&output.json),
+        COMMAND_QUIET(&output.quiet),
         {NULL, 0, 0, 0, NULL, NULL, NULL}};
     g_autofree GOptionEntry *entries = sweep_output_entries(&output, own);
     /* There are fewer operands than words, so the last entry is NULL. */

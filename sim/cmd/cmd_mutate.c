@@ -2,10 +2,8 @@
 /* `seedbed mutate`: plants bugs at the border of the node programs, and prints
  * which of them the scenario notices. */
 #include <inttypes.h>
-#include <signal.h>
 #include <stdio.h>
 
-#include "nodes/quantity.h"
 #include "sim/cmd/command.h"
 #include "sim/run/stored_code.h"
 #include "sim/scenario/catalogue.h"
@@ -25,14 +23,6 @@ static const struct {
     {"not_tried", "not tried in time"},
     {"no_effect", "never took effect"},
 };
-
-static volatile int stop;
-
-static void
-on_interrupt(G_GNUC_UNUSED int number)
-{
-    stop = 1;
-}
 
 /* Returns the command for one run, which the caller owns. @mutation may be
  * NULL. */
@@ -248,7 +238,6 @@ static int
 search(const CommandOptions *given, MutateOptions *options)
 {
     const RunOptions *run = &options->run;
-    struct sigaction action = {.sa_handler = on_interrupt};
     g_autoptr(GError) error = NULL;
     Scenario *scenario = scenario_load(
         run->scenario, (const char *const *)run->sets,
@@ -265,8 +254,7 @@ search(const CommandOptions *given, MutateOptions *options)
                                "without it; choose mutations with --only");
     } else if (command_can_guide(given, run, run->scenario)) {
         stored_code_pin(scenario, run->isolation);
-        sigaction(SIGINT, &action, NULL);
-        sigaction(SIGTERM, &action, NULL);
+        options->stop = command_catch_stop();
         options->scenario = scenario;
         mutate_search(options, &result);
         status = conclude(given, options, &result);
@@ -274,18 +262,6 @@ search(const CommandOptions *given, MutateOptions *options)
     }
     scenario_free(scenario);
     return status;
-}
-
-static bool
-read_number(const char *option, const char *text, unsigned high,
-            uint64_t *value)
-{
-    if (text == NULL || command_number(text, 1, high, value)) {
-        return true;
-    }
-    command_complain(VERB, "--%s: found '%s', expected 1 to %u", option, text,
-                     high);
-    return false;
 }
 
 int
@@ -314,13 +290,10 @@ cmd_mutate(int argc, char **argv)
          "inline|process"},
         {"jobs", 'j', 0, G_OPTION_ARG_STRING, &jobs,
          "number of parallel runs (default: one per core)", "N"},
-        {"json", 0, 0, G_OPTION_ARG_NONE, &given.json,
-         "print one JSON object and nothing else", NULL},
-        {"quiet", 'q', 0, G_OPTION_ARG_NONE, &given.quiet,
-         "print nothing but errors", NULL},
+        COMMAND_JSON(&given.json),
+        COMMAND_QUIET(&given.quiet),
         {NULL, 0, 0, 0, NULL, NULL, NULL}};
-    MutateOptions options = {
-        .seed_count = 1000, .limit_ns = 55 * SIM_S, .stop = &stop};
+    MutateOptions options = {.seed_count = 1000, .limit_ns = 55 * SIM_S};
     uint64_t job_count = 0;
     char *operands[1];
     int status;
@@ -334,14 +307,10 @@ cmd_mutate(int argc, char **argv)
         command_add_set(&given, PLAN_DRAW_GUIDED_SET);
     }
     if (!command_run_options(&given, &options.run) ||
-        !read_number("repeat", repeat, 1000000, &options.seed_count) ||
-        !read_number("jobs", jobs, 1024, &job_count)) {
-        return RUN_BAD_ARGUMENTS;
-    }
-    if (limit != NULL && (!quantity_duration(limit, &options.limit_ns, NULL) ||
-                          options.limit_ns == 0)) {
-        command_complain(VERB, "--for: found '%s', expected a time such as 90s",
-                         limit);
+        !command_option_number(VERB, "--repeat", repeat, 1, 1000000,
+                               &options.seed_count) ||
+        !command_option_number(VERB, "--jobs", jobs, 1, 1024, &job_count) ||
+        !command_option_time(VERB, "--for", limit, "90s", &options.limit_ns)) {
         return RUN_BAD_ARGUMENTS;
     }
     path = catalogue_find(operands[0]);

@@ -59,8 +59,7 @@ cmd_plot(int argc, char **argv)
         {"out", 'o', 0, G_OPTION_ARG_FILENAME, &out,
          "of a sweep: the folder for the pictures (default: the sweep's)",
          "DIR"},
-        {"quiet", 'q', 0, G_OPTION_ARG_NONE, &quiet, "print nothing but errors",
-         NULL},
+        COMMAND_QUIET(&quiet),
         {NULL, 0, 0, 0, NULL, NULL, NULL}};
     GError *error = NULL;
     char *operands[2];

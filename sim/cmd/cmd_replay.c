@@ -107,10 +107,8 @@ cmd_replay(int argc, char **argv)
         {"capture", 0, 0, G_OPTION_ARG_STRING_ARRAY, &captures,
          "write the delivered packets into DIR; pcapng has the lost ones too",
          "pcap|pcapng"},
-        {"json", 0, 0, G_OPTION_ARG_NONE, &given.json,
-         "print one JSON object and nothing else", NULL},
-        {"quiet", 'q', 0, G_OPTION_ARG_NONE, &given.quiet,
-         "print nothing but errors", NULL},
+        COMMAND_JSON(&given.json),
+        COMMAND_QUIET(&given.quiet),
         {NULL, 0, 0, 0, NULL, NULL, NULL}};
     g_autoptr(RunFolder) folder = NULL;
     SimTime until;

@@ -31,8 +31,7 @@ cmd_report(int argc, char **argv)
          "NAME"},
         {"out", 'o', 0, G_OPTION_ARG_FILENAME, &out,
          "of a sweep: the page (default DIR/" REPORT_FILE ")", "FILE"},
-        {"quiet", 'q', 0, G_OPTION_ARG_NONE, &quiet, "print nothing but errors",
-         NULL},
+        COMMAND_QUIET(&quiet),
         {NULL, 0, 0, 0, NULL, NULL, NULL}};
     char *operands[1];
     int status;

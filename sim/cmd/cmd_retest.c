@@ -59,10 +59,8 @@ cmd_retest(int argc, char **argv)
          "write " RETEST_FILE " and the run folders of failures there", "DIR"},
         {"junit", 0, 0, G_OPTION_ARG_FILENAME, &request.junit,
          "also write the results as JUnit's XML", "FILE"},
-        {"json", 0, 0, G_OPTION_ARG_NONE, &request.json,
-         "print one JSON object and nothing else", NULL},
-        {"quiet", 'q', 0, G_OPTION_ARG_NONE, &request.quiet,
-         "print nothing but errors", NULL},
+        COMMAND_JSON(&request.json),
+        COMMAND_QUIET(&request.quiet),
         {NULL, 0, 0, 0, NULL, NULL, NULL}};
     g_autofree char **operands = g_new0(char *, (size_t)argc + 1);
     int status;

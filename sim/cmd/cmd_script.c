@@ -6,7 +6,6 @@
 #include <stdio.h>
 
 #include "nodes/live/live_client.h"
-#include "nodes/quantity.h"
 #include "nodes/scripts/modules/script_program.h"
 #include "nodes/scripts/runtime.h"
 #include "sim/cmd/command.h"
@@ -72,17 +71,6 @@ read_addresses(Session *session, GError **error)
     return *error == NULL;
 }
 
-static bool
-read_time(const char *option, const char *text, SimTime *time)
-{
-    if (quantity_duration(text, time, NULL) && *time > 0) {
-        return true;
-    }
-    command_complain(VERB, "%s: found '%s', expected a time such as 5s", option,
-                     text);
-    return false;
-}
-
 /* Returns NodeSetup.config, or NULL after a complaint. */
 static char *
 make_config(Session *session)
@@ -90,8 +78,10 @@ make_config(Session *session)
     g_autoptr(GString) text = g_string_new(NULL);
     SimTime timeout;
 
-    if (!read_time("--duration", session->duration ?: "60 s", &session->end) ||
-        !read_time("--timeout", session->timeout ?: "5 s", &timeout)) {
+    if (!command_option_time(VERB, "--duration", session->duration ?: "60 s",
+                             "5s", &session->end) ||
+        !command_option_time(VERB, "--timeout", session->timeout ?: "5 s", "5s",
+                             &timeout)) {
         return NULL;
     }
     g_string_printf(text,

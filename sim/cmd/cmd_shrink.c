@@ -3,12 +3,10 @@
 #include <glib/gstdio.h>
 #include <inttypes.h>
 #include <json-glib/json-glib.h>
-#include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
-#include "nodes/quantity.h"
 #include "sim/cmd/command.h"
 #include "sim/nights/subfolders.h"
 #include "sim/run/capsule.h"
@@ -32,11 +30,8 @@ typedef struct Shown {
     unsigned faults;
 } Shown;
 
-static volatile int stop;
-
 static int tell_finding(const char *folder, bool json, bool quiet);
 static bool same_place(const char *one, const char *other);
-static void on_interrupt(int signal);
 static void show(void *user, const ShrinkProgress *progress);
 static void print(const ShrinkOptions *options, const ShrinkResult *result);
 static void print_row(const char *name, uint64_t before, uint64_t after);
@@ -71,14 +66,11 @@ cmd_shrink(int argc, char **argv)
          "count every violation of the same check as the same failure, "
          "whatever its role and message",
          NULL},
-        {"json", 0, 0, G_OPTION_ARG_NONE, &json,
-         "print one JSON object and nothing else", NULL},
-        {"quiet", 'q', 0, G_OPTION_ARG_NONE, &quiet, "print nothing but errors",
-         NULL},
+        COMMAND_JSON(&json),
+        COMMAND_QUIET(&quiet),
         {NULL, 0, 0, 0, NULL, NULL, NULL}};
     static ShrinkResult result;
-    ShrinkOptions options = {.stop = &stop};
-    struct sigaction action = {.sa_handler = on_interrupt};
+    ShrinkOptions options = {0};
     uint64_t jobs = 0;
     Shown last = {.terminal = isatty(STDERR_FILENO), .faults = UINT_MAX};
     GError *error = NULL;
@@ -89,17 +81,9 @@ cmd_shrink(int argc, char **argv)
                        entries, NULL, 1, 1, operands, &status)) {
         return status;
     }
-    if (jobs_text != NULL && !command_number(jobs_text, 1, 1024, &jobs)) {
-        command_complain("shrink", "--jobs: found '%s', expected 1 to 1024",
-                         jobs_text);
-        return RUN_BAD_ARGUMENTS;
-    }
-    if (limit_text != NULL &&
-        (!quantity_duration(limit_text, &options.limit_ns, NULL) ||
-         options.limit_ns == 0)) {
-        command_complain("shrink",
-                         "--for: found '%s', expected a time such as \"30 s\"",
-                         limit_text);
+    if (!command_option_number("shrink", "--jobs", jobs_text, 1, 1024, &jobs) ||
+        !command_option_time("shrink", "--for", limit_text, "\"30 s\"",
+                             &options.limit_ns)) {
         return RUN_BAD_ARGUMENTS;
     }
     if (out != NULL && same_place(out, operands[0])) {
@@ -122,8 +106,7 @@ cmd_shrink(int argc, char **argv)
         options.progress = show;
         options.user = &last;
     }
-    sigaction(SIGINT, &action, NULL);
-    sigaction(SIGTERM, &action, NULL);
+    options.stop = command_catch_stop();
     status = (int)shrink_run(&options, &result, &error);
     if (last.terminal && last.wall_ns != 0) {
         terminal_redraw("%s", "");
@@ -176,14 +159,6 @@ same_place(const char *one, const char *other)
     return strcmp(left, right) == 0 ||
            (g_stat(one, &first) == 0 && g_stat(other, &second) == 0 &&
             first.st_dev == second.st_dev && first.st_ino == second.st_ino);
-}
-
-/* Stops the search, which keeps the smallest run so far. */
-static void
-on_interrupt(int signal)
-{
-    (void)signal;
-    stop = 1;
 }
 
 /* A file gets a line when faults are gone, and otherwise seldom. */

@@ -6,7 +6,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "nodes/quantity.h"
 #include "sim/cmd/client_warning.h"
 #include "sim/cmd/output_file.h"
 #include "sim/scenario/catalogue.h"
@@ -269,11 +268,8 @@ judge_seeds(const SweepGiven *given, SweepOptions *options, RunOptions *run)
                               ? UINT64_MAX
                               : (uint64_t)SEEDS_DEFAULT;
     if (given->repeat != NULL) {
-        if (!command_number(given->repeat, least, UINT64_MAX,
-                            &options->seed_count)) {
-            command_complain(
-                verb, "--repeat: found '%s', expected a number of %u or more",
-                given->repeat, least);
+        if (!command_option_number(verb, "--repeat", given->repeat, least,
+                                   UINT64_MAX, &options->seed_count)) {
             return false;
         }
         if (given->seeds != NULL) {
@@ -309,27 +305,16 @@ judge_numbers(const SweepGiven *given, SweepOptions *options)
     uint64_t number;
 
     if (given->jobs != NULL) {
-        if (!command_number(given->jobs, 1, JOBS_MOST, &number)) {
-            command_complain(verb, "--jobs: found '%s', expected 1 to %u",
-                             given->jobs, JOBS_MOST);
+        if (!command_option_number(verb, "--jobs", given->jobs, 1, JOBS_MOST,
+                                   &number)) {
             return false;
         }
         options->jobs = (unsigned)number;
     }
-    if (given->fail_fast != NULL &&
-        !command_number(given->fail_fast, 1, UINT64_MAX, &options->fail_fast)) {
-        command_complain(
-            verb, "--fail-fast: found '%s', expected a number of 1 or more",
-            given->fail_fast);
-        return false;
-    }
-    if (given->duration != NULL &&
-        (!quantity_duration(given->duration, &options->for_ns, NULL) ||
-         options->for_ns == 0)) {
-        command_complain(verb,
-                         "--for: found '%s', expected a time such as 8h or "
-                         "\"90 s\"",
-                         given->duration);
+    if (!command_option_number(verb, "--fail-fast", given->fail_fast, 1,
+                               UINT64_MAX, &options->fail_fast) ||
+        !command_option_time(verb, "--for", given->duration, "8h or \"90 s\"",
+                             &options->for_ns)) {
         return false;
     }
     return true;

@@ -28,10 +28,8 @@ cmd_trend(int argc, char **argv)
          "the page (default FOLDER/" TREND_FILE ")", "FILE"},
         {"news", 0, 0, G_OPTION_ARG_NONE, &news,
          "print nothing unless the last night has news; for cron", NULL},
-        {"json", 0, 0, G_OPTION_ARG_NONE, &json,
-         "print one JSON object and nothing else", NULL},
-        {"quiet", 'q', 0, G_OPTION_ARG_NONE, &quiet, "print nothing but errors",
-         NULL},
+        COMMAND_JSON(&json),
+        COMMAND_QUIET(&quiet),
         {NULL, 0, 0, 0, NULL, NULL, NULL}};
     g_autoptr(Trend) trend = NULL;
     g_autoptr(GError) error = NULL;

@@ -2,11 +2,9 @@
 /* `seedbed why`: finds which faults a failure needs, and when it became
  * likely. */
 #include <inttypes.h>
-#include <signal.h>
 #include <stdio.h>
 #include <unistd.h>
 
-#include "nodes/quantity.h"
 #include "sim/cmd/command.h"
 #include "sim/search/why.h"
 #include "sim/util/terminal.h"
@@ -15,11 +13,6 @@
 #define BAR         40u /* columns for 100 % */
 #define POINTS_MOST 22u /* lines of the curve; why.csv has all */
 
-static volatile int stop;
-
-static void on_interrupt(int signal);
-static bool judge(const char *option, const char *text, uint64_t high,
-                  uint64_t *number);
 static void show(void *user, const OddsProgress *progress);
 static void print_first(void *user, const OddsResult *result);
 static void print(const OddsResult *result);
@@ -64,14 +57,11 @@ cmd_why(int argc, char **argv)
          NULL},
         {"no-pictures", 0, 0, G_OPTION_ARG_NONE, &plain,
          "write the numbers without pictures", NULL},
-        {"json", 0, 0, G_OPTION_ARG_NONE, &json,
-         "print one JSON object and nothing else", NULL},
-        {"quiet", 'q', 0, G_OPTION_ARG_NONE, &quiet, "print nothing but errors",
-         NULL},
+        COMMAND_JSON(&json),
+        COMMAND_QUIET(&quiet),
         {NULL, 0, 0, 0, NULL, NULL, NULL}};
     static OddsResult result;
-    OddsOptions options = {.stop = &stop};
-    struct sigaction action = {.sa_handler = on_interrupt};
+    OddsOptions options = {0};
     uint64_t job_count = 0, point_count = 0, future_count = 0, last = 0;
     GError *error = NULL;
     char *operands[1];
@@ -81,16 +71,13 @@ cmd_why(int argc, char **argv)
                        entries, NULL, 1, 1, operands, &status)) {
         return status;
     }
-    if (!judge("--jobs", jobs, 1024, &job_count) ||
-        !judge("--points", points, 1000, &point_count) ||
-        !judge("--futures", futures, 100000, &future_count)) {
-        return RUN_BAD_ARGUMENTS;
-    }
-    if (limit != NULL && (!quantity_duration(limit, &options.limit_ns, NULL) ||
-                          options.limit_ns == 0)) {
-        command_complain("why",
-                         "--for: found '%s', expected a time such as \"30 s\"",
-                         limit);
+    if (!command_option_number("why", "--jobs", jobs, 1, 1024, &job_count) ||
+        !command_option_number("why", "--points", points, 1, 1000,
+                               &point_count) ||
+        !command_option_number("why", "--futures", futures, 1, 100000,
+                               &future_count) ||
+        !command_option_time("why", "--for", limit, "\"30 s\"",
+                             &options.limit_ns)) {
         return RUN_BAD_ARGUMENTS;
     }
     options.folder = operands[0];
@@ -106,8 +93,7 @@ cmd_why(int argc, char **argv)
         options.judged = print_first;
         options.user = &last;
     }
-    sigaction(SIGINT, &action, NULL);
-    sigaction(SIGTERM, &action, NULL);
+    options.stop = command_catch_stop();
     status = failure_odds_run(&options, &result, &error);
     if (last != 0) {
         terminal_redraw("%s", "");
@@ -126,24 +112,6 @@ cmd_why(int argc, char **argv)
     }
     failure_odds_clear(&result);
     return status;
-}
-
-static void
-on_interrupt(int signal)
-{
-    (void)signal;
-    stop = 1;
-}
-
-static bool
-judge(const char *option, const char *text, uint64_t high, uint64_t *number)
-{
-    if (text == NULL || command_number(text, 1, high, number)) {
-        return true;
-    }
-    command_complain("why", "%s: found '%s', expected 1 to %" PRIu64, option,
-                     text, high);
-    return false;
 }
 
 static void

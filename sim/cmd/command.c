@@ -3,6 +3,8 @@
 #include "sim/cmd/command.h"
 
 #include <errno.h>
+#include <inttypes.h>
+#include <signal.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,6 +12,7 @@
 #include <xxhash.h>
 
 #include "config.h"
+#include "nodes/quantity.h"
 #include "sim/cmd/option_groups.h"
 #include "sim/run/run_archive.h"
 #include "sim/run/run_files.h"
@@ -112,10 +115,8 @@ command_parse(int *argc, char ***argv, const char *synopsis,
         {"out", 'o', 0, G_OPTION_ARG_FILENAME, &o->out, out_text(verb), "DIR"},
         {"no-out", 0, leaves, G_OPTION_ARG_NONE, &o->no_out, "write no folder",
          NULL},
-        {"json", 0, 0, G_OPTION_ARG_NONE, &o->json,
-         "print one JSON object and nothing else", NULL},
-        {"quiet", 'q', 0, G_OPTION_ARG_NONE, &o->quiet,
-         "print nothing but errors", NULL},
+        COMMAND_JSON(&o->json),
+        COMMAND_QUIET(&o->quiet),
         {"trace", 0, 0, G_OPTION_ARG_STRING_ARRAY, &o->traces,
          "write the trace in this form; may be repeated",
          "text|binary|perfetto|shiviz"},
@@ -369,10 +370,8 @@ command_run_options(const CommandOptions *options, RunOptions *run)
     if (!parse_isolation(verb, options->isolation, run)) {
         return false;
     }
-    if (options->workers != NULL &&
-        !command_number(options->workers, 1, WORKERS_MOST, &workers)) {
-        command_complain(verb, "--workers: found '%s', expected 1 to %u",
-                         options->workers, WORKERS_MOST);
+    if (!command_option_number(verb, "--workers", options->workers, 1,
+                               WORKERS_MOST, &workers)) {
         return false;
     }
     run->workers = (unsigned)workers;
@@ -462,6 +461,55 @@ bool
 command_number(const char *text, uint64_t low, uint64_t high, uint64_t *number)
 {
     return g_ascii_string_to_unsigned(text, 10, low, high, number, NULL);
+}
+
+bool
+command_option_number(const char *verb, const char *option, const char *text,
+                      uint64_t low, uint64_t high, uint64_t *number)
+{
+    if (text == NULL || command_number(text, low, high, number)) {
+        return true;
+    }
+    if (high == UINT64_MAX) {
+        command_complain(
+            verb, "%s: found '%s', expected a number of %" PRIu64 " or more",
+            option, text, low);
+    } else {
+        command_complain(verb,
+                         "%s: found '%s', expected %" PRIu64 " to %" PRIu64,
+                         option, text, low, high);
+    }
+    return false;
+}
+
+bool
+command_option_time(const char *verb, const char *option, const char *text,
+                    const char *example, SimTime *time)
+{
+    if (text == NULL || (quantity_duration(text, time, NULL) && *time > 0)) {
+        return true;
+    }
+    command_complain(verb, "%s: found '%s', expected a time such as %s", option,
+                     text, example);
+    return false;
+}
+
+static volatile int stop;
+
+static void
+on_interrupt(G_GNUC_UNUSED int number)
+{
+    stop = 1;
+}
+
+volatile int *
+command_catch_stop(void)
+{
+    struct sigaction action = {.sa_handler = on_interrupt};
+
+    sigaction(SIGINT, &action, NULL);
+    sigaction(SIGTERM, &action, NULL);
+    return &stop;
 }
 
 bool

@@ -85,6 +85,18 @@ bool command_can_guide(const CommandOptions *options, const RunOptions *run,
 void command_warn_mutation(const char *verb, const MutantCounts *counts);
 G_DEFINE_AUTO_CLEANUP_CLEAR_FUNC(CommandOptions, command_options_clear)
 
+/* Entries for the options of most verbs. @flag points to a gboolean. */
+#define COMMAND_JSON(flag)                                                     \
+    {                                                                          \
+        "json", 0, 0, G_OPTION_ARG_NONE, flag,                                 \
+            "print one JSON object and nothing else", NULL                     \
+    }
+#define COMMAND_QUIET(flag)                                                    \
+    {                                                                          \
+        "quiet", 'q', 0, G_OPTION_ARG_NONE, flag, "print nothing but errors",  \
+            NULL                                                               \
+    }
+
 /* Parses @argv with the options of the verb, @entries, and the shared ones if
  * @options is not NULL. @example is the first thing that --help shows. On
  * success, returns true; @operands has the @operand_min to @operand_max other
@@ -103,6 +115,15 @@ bool command_viewers(const char *verb, char **traces, char **captures,
 /* Parses a decimal number from @low to @high. Nothing may follow it. */
 bool command_number(const char *text, uint64_t low, uint64_t high,
                     uint64_t *number);
+/* These read the value @text of @option, unless @text is NULL. On an error,
+ * they print one line and return false. A time must be above 0. */
+bool command_option_number(const char *verb, const char *option,
+                           const char *text, uint64_t low, uint64_t high,
+                           uint64_t *number);
+bool command_option_time(const char *verb, const char *option, const char *text,
+                         const char *example, SimTime *time);
+/* Returns a flag that SIGINT and SIGTERM set from now on. */
+volatile int *command_catch_stop(void);
 /* Parses a decimal number, 0x..., or a commit hash of 40 digits (reduced by
  * XXH3-64). */
 bool command_seed(const char *text, uint64_t *seed);
