@@ -418,10 +418,8 @@ parse_until(const char *text, SimTime *until)
 static void
 say_finding(const Replay *replay)
 {
-    g_autofree char *path =
-        g_build_filename(replay->folder->path, CAPSULE_FINDING, NULL);
-    g_autoptr(JsonParser) parser = json_text_load(path, NULL);
-    JsonNode *root = parser != NULL ? json_parser_get_root(parser) : NULL;
+    g_autoptr(JsonNode) root =
+        json_text_load_in(replay->folder->path, CAPSULE_FINDING);
     g_autofree char *text = g_strdup_printf(
         "%s: %s %s", json_read_text(root, "level"),
         json_read_text(root, "what"), json_read_text(root, "cause"));

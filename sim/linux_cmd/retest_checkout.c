@@ -92,10 +92,8 @@ load(RetestPlan *plan, const char *folder, const char *file, char **sets,
 static void
 find_checkout(RetestPlan *plan, const Scenario *old, char **sets)
 {
-    g_autofree char *path = g_build_filename(plan->path, CAPSULE_SOURCE, NULL);
     g_autofree char *above = g_build_filename(plan->path, "../..", NULL);
-    g_autoptr(JsonParser) parser = json_text_load(path, NULL);
-    JsonNode *source = parser != NULL ? json_parser_get_root(parser) : NULL;
+    g_autoptr(JsonNode) source = json_text_load_in(plan->path, CAPSULE_SOURCE);
     g_auto(GStrv) own = json_read_texts(source, "sets");
     g_autoptr(GError) error = NULL;
     /* Older builds kept the options only in the database of the test. */

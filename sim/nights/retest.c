@@ -211,9 +211,7 @@ static GPtrArray *
 old_points(const RunFolder *folder)
 {
     GPtrArray *texts = g_ptr_array_new_with_free_func(g_free);
-    g_autofree char *path = g_build_filename(folder->path, "run.json", NULL);
-    g_autoptr(JsonParser) parser = json_text_load(path, NULL);
-    JsonNode *root = parser != NULL ? json_parser_get_root(parser) : NULL;
+    g_autoptr(JsonNode) root = json_text_load_in(folder->path, "run.json");
     JsonNode *rows = json_read_member(root, "criteria"), *row;
 
     for (unsigned i = 0; (row = json_read_item(rows, i)); i++) {
@@ -383,10 +381,8 @@ run_twice(RunOptions *run, SweepReply *reply)
 static void
 tie(const RunFolder *folder, const RunOptions *run, Attempt *attempt)
 {
-    g_autofree char *path = g_build_filename(folder->path, "run.json", NULL);
-    g_autoptr(JsonParser) parser = json_text_load(path, NULL);
-    JsonNode *counts = json_read_member(
-        parser ? json_parser_get_root(parser) : NULL, "faults");
+    g_autoptr(JsonNode) root = json_text_load_in(folder->path, "run.json");
+    JsonNode *counts = json_read_member(root, "faults");
     const Plan *plan;
     Ties *ties = &attempt->ties;
     bool known;

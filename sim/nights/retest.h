@@ -68,11 +68,11 @@ typedef struct RetestPlan {
     Scenario *today; /* of that file, if it replaces the stored one; or NULL */
     char *settings;  /* a line that says which of them runs; or NULL */
     RetestResult result;
-    bool old_script;     /* its scripts are the copies in its folder */
-    bool guided;         /* its faults were aimed */
-    bool commands;       /* it has Linux programs */
-    bool named;          /* its folder is an operand of the retest */
-    JsonParser *finding; /* of a folder of `seedbed test`; otherwise NULL */
+    bool old_script;   /* its scripts are the copies in its folder */
+    bool guided;       /* its faults were aimed */
+    bool commands;     /* it has Linux programs */
+    bool named;        /* its folder is an operand of the retest */
+    JsonNode *finding; /* of a folder of `seedbed test`; otherwise NULL */
 } RetestPlan;
 
 /* Returns the file with the faults for @seed, or NULL if they are drawn. Aimed

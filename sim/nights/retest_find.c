@@ -97,12 +97,10 @@ add_plan(GArray *plans, const char *path)
                         "restore its target, or delete the link",
                   sizeof(plan.result.message));
     } else if (subfolders_has(path, CAPSULE_FINDING)) {
-        g_autofree char *file = g_build_filename(path, CAPSULE_FINDING, NULL);
-
-        plan.finding = json_text_load(file, NULL) ?: json_parser_new();
+        plan.finding = json_text_load_in(path, CAPSULE_FINDING)
+                           ?: json_node_new(JSON_NODE_NULL);
         g_free(plan.folder->signature);
-        plan.folder->signature = g_strdup(
-            json_read_text(json_parser_get_root(plan.finding), "kind"));
+        plan.folder->signature = g_strdup(json_read_text(plan.finding, "kind"));
     } else if (is_unsteady(plan.folder)) {
         plan.unsteady = true;
         g_free(plan.folder->signature);
@@ -138,7 +136,7 @@ clear_plan(void *data)
     g_free(plan->gone);
     g_free(plan->moved);
     g_free(plan->project);
-    g_clear_object(&plan->finding);
+    g_clear_pointer(&plan->finding, json_node_unref);
     g_strfreev(plan->sets);
     run_folder_free(plan->folder);
 }

@@ -42,10 +42,8 @@ ties_save(const RunFolder *folder, const Ties *ties)
 bool
 ties_load(const RunFolder *folder, const Plan *plan, Ties *ties)
 {
-    g_autofree char *path = g_build_filename(folder->path, TIES_FILE, NULL);
-    g_autoptr(JsonParser) parser = json_text_load(path, NULL);
-    JsonNode *list =
-        json_read_member(parser ? json_parser_get_root(parser) : NULL, "ties");
+    g_autoptr(JsonNode) root = json_text_load_in(folder->path, TIES_FILE);
+    JsonNode *list = json_read_member(root, "ties");
     JsonNode *item;
 
     *ties = (Ties){0};

@@ -38,8 +38,7 @@ static void
 read_retest(Trend *trend, unsigned at, const char *folder)
 {
     g_autofree char *path = g_build_filename(folder, RETEST_FILE, NULL);
-    g_autoptr(JsonParser) parser = json_text_load(path, NULL);
-    JsonNode *result = parser != NULL ? json_parser_get_root(parser) : NULL;
+    g_autoptr(JsonNode) result = json_text_load(path, NULL);
     JsonNode *plans = json_read_member(result, "plans"), *plan;
 
     if (plans == NULL || !JSON_NODE_HOLDS_ARRAY(plans)) {

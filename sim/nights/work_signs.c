@@ -50,22 +50,14 @@ GPtrArray *
 work_signs_of_run(const RunFolder *folder, bool *halted)
 {
     GPtrArray *signs = g_ptr_array_new_with_free_func(g_free);
-    g_autofree char *path = g_build_filename(folder->path, "run.json", NULL);
-    g_autoptr(JsonParser) parser = json_text_load(path, NULL);
-    JsonNode *node = json_read_member(
-        parser ? json_parser_get_root(parser) : NULL, "metrics");
-    JsonObjectIter members;
-    const char *name;
+    g_autoptr(JsonNode) root = json_text_load_in(folder->path, "run.json");
+    JsonNode *node = json_read_member(root, "metrics");
+    g_autoptr(GList) names = json_read_names(node);
 
     *halted = false;
-    if (node == NULL || !JSON_NODE_HOLDS_OBJECT(node)) {
-        return signs;
-    }
-    json_object_iter_init_ordered(&members, json_node_get_object(node));
-    while (json_object_iter_next_ordered(&members, &name, &node)) {
-        gint64 value = json_node_get_value_type(node) == G_TYPE_INT64
-                           ? json_node_get_int(node)
-                           : 0;
+    for (const GList *at = names; at != NULL; at = at->next) {
+        const char *name = at->data;
+        uint64_t value = json_read_count(node, name);
 
         *halted = *halted || (strcmp(name, "halts") == 0 && value > 0);
         if (value > 1 && work_signs_include(name) &&

@@ -200,8 +200,7 @@ static bool
 read_run(const char *folder, Contents *contents, GError **error)
 {
     g_autofree char *path = g_build_filename(folder, "run.json", NULL);
-    g_autoptr(JsonParser) parser = NULL;
-    JsonObject *run;
+    g_autoptr(JsonNode) run = NULL;
 
     if (!g_file_test(path, G_FILE_TEST_EXISTS)) {
         g_set_error(error, PLOT_ERROR, PLOT_ERROR_NO_RUN,
@@ -210,19 +209,17 @@ read_run(const char *folder, Contents *contents, GError **error)
                                                             : "folder");
         return false;
     }
-    parser = json_text_load(path, error);
-    if (parser == NULL) {
+    run = json_text_load(path, error);
+    if (run == NULL) {
         return false;
     }
-    run = json_node_get_object(json_parser_get_root(parser));
-    contents->title = g_strdup_printf(
-        "%s, seed %s",
-        json_object_get_string_member_with_default(run, "scenario", "?"),
-        json_object_get_string_member_with_default(run, "seed", "?"));
-    contents->program = g_strdup(report_json_text(run, "program", NULL));
+    contents->title =
+        g_strdup_printf("%s, seed %s", json_read_text_or(run, "scenario", "?"),
+                        json_read_text_or(run, "seed", "?"));
+    contents->program = g_strdup(json_read_text_or(run, "program", NULL));
     contents->times = report_json_times(run);
     contents->charts =
-        charts_load(folder, report_json_count(run, "chart_rows"), error);
+        charts_load(folder, json_read_count(run, "chart_rows"), error);
     return contents->charts != NULL;
 }
 

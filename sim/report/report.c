@@ -36,10 +36,9 @@ static void put_refusals(GString *out, const ReportData *data);
 static void put_failures(GString *out, const ReportData *data,
                          const ReportLog *log);
 static void put_failure(GString *out, const ReportData *data,
-                        JsonObject *violation, bool explain);
-static void put_host(GString *out, const ReportData *data,
-                     JsonObject *violation);
-static NodeId host_of(JsonObject *violation);
+                        JsonNode *violation, bool explain);
+static void put_host(GString *out, const ReportData *data, JsonNode *violation);
+static NodeId host_of(JsonNode *violation);
 static bool is_named(const ReportData *data, NodeId host);
 static void put_headline(GString *out, const ReportData *data);
 static void put_history(GString *out, const ReportData *data,
@@ -111,7 +110,7 @@ report_write_warned(const char *folder, const char *replay,
     }
     report_command(out, folder,
                    replay != NULL ? replay
-                                  : report_json_text(data->run, "replay", ""),
+                                  : json_read_text(data->run, "replay"),
                    warnings);
     put_history(out, data, folder);
     put_timeline(out, data);
@@ -165,8 +164,8 @@ static void
 put_head(GString *out, const ReportData *data, const char *first)
 {
     const char *name =
-        report_name(report_json_text(data->run, "scenario", ""), data->title);
-    const char *verdict = report_json_text(data->run, "verdict", "");
+        report_name(json_read_text(data->run, "scenario"), data->title);
+    const char *verdict = json_read_text(data->run, "verdict");
     bool pass = strcmp(verdict, "pass") == 0;
     bool violated = strcmp(verdict, "violated") == 0;
 
@@ -181,7 +180,7 @@ put_head(GString *out, const ReportData *data, const char *first)
     g_string_append(out, ": ");
     html_text(out, name);
     g_string_append(out, ", seed ");
-    html_text(out, report_json_text(data->run, "seed", ""));
+    html_text(out, json_read_text(data->run, "seed"));
     g_string_append(out, "</title>\n<style>" REPORT_ASSETS_STYLE "</style>\n"
                          "</head>\n<body>\n"
                          "<svg width=\"0\" height=\"0\" aria-hidden=\"true\" "
@@ -204,14 +203,14 @@ put_head(GString *out, const ReportData *data, const char *first)
                                       : "? UNKNOWN");
     html_text(out, name);
     g_string_append(out, ", seed ");
-    html_text(out, report_json_text(data->run, "seed", ""));
+    html_text(out, json_read_text(data->run, "seed"));
     g_string_append(out, ", ");
     html_time(out, data->end, false);
     g_string_append(out, " virtual, ");
-    html_count(out, report_json_count(data->run, "events"));
+    html_count(out, json_read_count(data->run, "events"));
     g_string_append_printf(out, " event%s</p></header>\n",
-                           report_json_count(data->run, "events") == 1 ? ""
-                                                                       : "s");
+                           json_read_count(data->run, "events") == 1 ? ""
+                                                                     : "s");
 }
 
 /* Names the user's own test, property or line. Otherwise writes a headline such
@@ -219,10 +218,8 @@ put_head(GString *out, const ReportData *data, const char *first)
 static void
 put_headline(GString *out, const ReportData *data)
 {
-    JsonArray *array = report_json_array(data->run, "violations");
-    JsonObject *first = array != NULL && json_array_get_length(array) > 0
-                            ? report_json_item(array, 0)
-                            : NULL;
+    JsonNode *first =
+        json_read_item(json_read_member(data->run, "violations"), 0);
     static const char *const deaths[] = {"crash", "panic", "fatal-signal",
                                          NULL};
     const CompanionCheck *known;
@@ -230,24 +227,24 @@ put_headline(GString *out, const ReportData *data)
 
     if (first == NULL) {
         g_string_append(
-            out, strcmp(report_json_text(data->run, "verdict", ""), "pass") == 0
+            out, strcmp(json_read_text(data->run, "verdict"), "pass") == 0
                      ? "No violation"
                      : "Not everything could be checked");
         return;
     }
-    check = report_json_text(first, "check", "?");
+    check = json_read_text_or(first, "check", "?");
     known = check_table_find(check);
     if (strcmp(check, "test") == 0 || strcmp(check, "property") == 0) {
         html_printf(out, "%s failed: %s",
                     strcmp(check, "test") == 0 ? "Test" : "Property",
-                    report_json_text(first, "name", ""));
+                    json_read_text(first, "name"));
         return;
     }
     if (strcmp(check, "log-violation") == 0) {
-        html_text(out, report_json_text(first, "message", ""));
+        html_text(out, json_read_text(first, "message"));
         return;
     }
-    if (report_json_count(first, "node") > 0) {
+    if (json_read_count(first, "node") > 0) {
         gsize start = out->len;
 
         put_host(out, data, first);
@@ -262,7 +259,7 @@ put_headline(GString *out, const ReportData *data)
             html_printf(out, " violated %s", check);
         }
     } else if (strcmp(check, "criterion") == 0) {
-        const char *message = report_json_text(first, "message", "");
+        const char *message = json_read_text(first, "message");
 
         /* Turns "elections <= 0: it was 1" into a sentence. */
         g_string_append(out, "Expectation not met: ");
@@ -273,7 +270,7 @@ put_headline(GString *out, const ReportData *data)
         html_printf(out, "The run violated %s", check);
     }
     g_string_append(out, " at ");
-    html_time(out, report_json_count(first, "at_ns"), false);
+    html_time(out, json_read_count(first, "at_ns"), false);
 }
 
 /* Shows the first violation and hides the others, which mostly follow from
@@ -281,13 +278,13 @@ put_headline(GString *out, const ReportData *data)
 static void
 put_failures(GString *out, const ReportData *data, const ReportLog *log)
 {
-    JsonArray *array = report_json_array(data->run, "violations");
-    unsigned count = array != NULL ? json_array_get_length(array) : 0;
-    const char *doubt = report_json_text(data->run, "unknown", "");
+    JsonNode *array = json_read_member(data->run, "violations");
+    unsigned count = json_read_length(array);
+    const char *doubt = json_read_text(data->run, "unknown");
     const char *told = NULL;
 
     for (unsigned i = 0; i < count; i++) {
-        JsonObject *violation = report_json_item(array, i);
+        JsonNode *violation = json_read_item(array, i);
         const char *check;
 
         if (i == 1) {
@@ -296,8 +293,8 @@ put_failures(GString *out, const ReportData *data, const ReportLog *log)
                                    "more violation%s</summary>\n",
                                    count - 1, count > 2 ? "s" : "");
         }
-        if (violation != NULL) {
-            check = report_json_text(violation, "check", "?");
+        if (JSON_NODE_HOLDS_OBJECT(violation)) {
+            check = json_read_text_or(violation, "check", "?");
             put_failure(out, data, violation,
                         told == NULL || strcmp(told, check) != 0);
             told = check;
@@ -324,7 +321,7 @@ put_failures(GString *out, const ReportData *data, const ReportLog *log)
 static void
 put_stall(GString *out, const ReportData *data)
 {
-    JsonNode *stall = json_object_get_member(data->run, "stall");
+    JsonNode *stall = json_read_member(data->run, "stall");
     g_auto(GStrv) lines = json_read_texts(stall, "lines");
     g_autofree char *text = g_strjoinv("\n", lines);
 
@@ -339,14 +336,14 @@ put_stall(GString *out, const ReportData *data)
 static void
 put_explanation(GString *out, const ReportData *data)
 {
-    JsonArray *lines = report_json_array(data->run, "explanation");
+    JsonNode *lines = json_read_member(data->run, "explanation");
 
-    if (lines == NULL) {
+    if (lines == NULL || !JSON_NODE_HOLDS_ARRAY(lines)) {
         return;
     }
     g_string_append(out, "<ul class=\"explanation\">\n");
-    for (unsigned i = 0; i < json_array_get_length(lines); i++) {
-        JsonNode *line = json_array_get_element(lines, i);
+    for (unsigned i = 0; i < json_read_length(lines); i++) {
+        JsonNode *line = json_read_item(lines, i);
 
         if (json_node_get_value_type(line) == G_TYPE_STRING) {
             g_string_append(out, "<li>");
@@ -361,18 +358,18 @@ put_explanation(GString *out, const ReportData *data)
 static void
 put_refusals(GString *out, const ReportData *data)
 {
-    JsonArray *rows = report_json_array(data->run, "refusals");
+    JsonNode *rows = json_read_member(data->run, "refusals");
     const char *told = NULL;
 
-    for (unsigned i = 0; rows != NULL && i < json_array_get_length(rows); i++) {
-        JsonObject *row = report_json_item(rows, i);
+    for (unsigned i = 0; i < json_read_length(rows); i++) {
+        JsonNode *row = json_read_item(rows, i);
         const char *kind, *program;
 
-        if (row == NULL) {
+        if (!JSON_NODE_HOLDS_OBJECT(row)) {
             continue;
         }
-        kind = report_json_text(row, "kind", "");
-        program = report_json_text(row, "program", "");
+        kind = json_read_text(row, "kind");
+        program = json_read_text(row, "program");
         if (g_strcmp0(told, kind) != 0) {
             g_string_append(out, told == NULL
                                      ? "<section><h2>What Seedbed "
@@ -381,17 +378,17 @@ put_refusals(GString *out, const ReportData *data)
             g_string_append(out, "<dt><b>");
             html_text(out, kind);
             g_string_append(out, "</b> <span class=\"note\">");
-            html_text(out, report_json_text(row, "hint", ""));
+            html_text(out, json_read_text(row, "hint"));
             g_string_append(out, "</span></dt>");
             told = kind;
         }
         g_string_append(out, "<dd>");
-        html_text(out, report_json_text(row, "what", ""));
+        html_text(out, json_read_text(row, "what"));
         g_string_append(out, " <span class=\"note\">(");
         html_printf(out, "%s%s", program, *program ? " on " : "");
         put_host(out, data, row);
         g_string_append(out, " at ");
-        html_time(out, report_json_count(row, "at_ns"), false);
+        html_time(out, json_read_count(row, "at_ns"), false);
         g_string_append(out, ")</span></dd>\n");
     }
     g_string_append(out, told != NULL ? "</dl></section>\n" : "");
@@ -399,12 +396,12 @@ put_refusals(GString *out, const ReportData *data)
 
 /* With @explain, adds what the check demands. */
 static void
-put_failure(GString *out, const ReportData *data, JsonObject *violation,
+put_failure(GString *out, const ReportData *data, JsonNode *violation,
             bool explain)
 {
-    const char *name = report_json_text(violation, "check", "?");
+    const char *name = json_read_text_or(violation, "check", "?");
     const CompanionCheck *check = check_table_find(name);
-    uint64_t node = report_json_count(violation, "node");
+    uint64_t node = json_read_count(violation, "node");
 
     g_string_append(out, "<div class=\"failure\"><p class=\"message\">");
     if (is_named(data, host_of(violation))) {
@@ -419,13 +416,13 @@ put_failure(GString *out, const ReportData *data, JsonObject *violation,
         }
         g_string_append(out, ": ");
     }
-    html_text(out, report_json_text(violation, "message", ""));
+    html_text(out, json_read_text(violation, "message"));
     g_string_append(out, "</p>\n");
-    if (report_json_text(violation, "onset", "")[0] != '\0') {
+    if (json_read_text(violation, "onset")[0] != '\0') {
         g_string_append(out, "<p>It began at ");
-        html_time(out, report_json_count(violation, "since_ns"), false);
+        html_time(out, json_read_count(violation, "since_ns"), false);
         g_string_append(out, ": ");
-        html_text(out, report_json_text(violation, "onset", ""));
+        html_text(out, json_read_text(violation, "onset"));
         g_string_append(out, ".</p>\n");
     }
     if (explain && check != NULL) {
@@ -443,16 +440,16 @@ put_failure(GString *out, const ReportData *data, JsonObject *violation,
         put_host(out, data, violation);
     }
     g_string_append(out, ", at ");
-    html_time(out, report_json_count(violation, "at_ns"), true);
+    html_time(out, json_read_count(violation, "at_ns"), true);
     g_string_append(out, "</p></div>\n");
 }
 
 /* Writes "node 5 (follower)", "client 6" or "api:2". */
 static void
-put_host(GString *out, const ReportData *data, JsonObject *violation)
+put_host(GString *out, const ReportData *data, JsonNode *violation)
 {
     NodeId node = host_of(violation);
-    const char *role = report_json_text(violation, "role", "");
+    const char *role = json_read_text(violation, "role");
     const char *member = report_data_member(data, node);
 
     if (is_named(data, node)) {
@@ -468,9 +465,9 @@ put_host(GString *out, const ReportData *data, JsonObject *violation)
 }
 
 static NodeId
-host_of(JsonObject *violation)
+host_of(JsonNode *violation)
 {
-    return (NodeId)MIN(report_json_count(violation, "node"), NODE_ID_MAX);
+    return (NodeId)MIN(json_read_count(violation, "node"), NODE_ID_MAX);
 }
 
 /* Returns true if the page calls @host by the name of its service alone. */
@@ -610,8 +607,8 @@ put_diagram(GString *out, const ReportData *data)
 {
     GString *diagram = g_string_new(NULL);
 
-    JsonArray *violations = report_json_array(data->run, "violations");
-    bool failed = violations != NULL && json_array_get_length(violations) > 0;
+    JsonNode *violations = json_read_member(data->run, "violations");
+    bool failed = json_read_length(violations) > 0;
 
     g_string_append(out, "<section class=\"long\"><h2>");
     if (data->onset[0] != '\0') {
@@ -716,21 +713,21 @@ put_facts(GString *out, const ReportData *data)
 {
     static const char *const names[] = {"signature",     "digest", "isolation",
                                         "explore_order", "build",  "out"};
-    JsonArray *bugs = report_json_array(data->run, "bugs");
+    JsonNode *bugs = json_read_member(data->run, "bugs");
 
     g_string_append(out, "<section class=\"long\"><h2>How to reproduce this "
                          "run</h2>\n<dl class=\"facts\">\n");
-    put_fact(out, "seed", report_json_text(data->run, "seed", ""));
+    put_fact(out, "seed", json_read_text(data->run, "seed"));
     for (unsigned i = 0; i < G_N_ELEMENTS(names); i++) {
-        const char *text = report_json_text(data->run, names[i], "");
+        const char *text = json_read_text(data->run, names[i]);
 
         if (text[0] != '\0' && !(strcmp(names[i], "explore_order") == 0 &&
                                  strcmp(text, "0") == 0)) {
             put_fact(out, names[i], text);
         }
     }
-    for (unsigned i = 0; bugs != NULL && i < json_array_get_length(bugs); i++) {
-        JsonNode *bug = json_array_get_element(bugs, i);
+    for (unsigned i = 0; i < json_read_length(bugs); i++) {
+        JsonNode *bug = json_read_item(bugs, i);
 
         if (json_node_get_value_type(bug) == G_TYPE_STRING) {
             put_fact(out, "planted bug", json_node_get_string(bug));

@@ -68,7 +68,7 @@ report_data_load(const char *folder, GError **error)
         return NULL;
     }
     data->charts =
-        charts_load(folder, report_json_count(data->run, "chart_rows"), error);
+        charts_load(folder, json_read_count(data->run, "chart_rows"), error);
     if (data->charts == NULL) {
         return NULL;
     }
@@ -104,13 +104,12 @@ read_run(ReportData *data, const char *folder, GError **error)
                     folder);
         return false;
     }
-    data->parser = json_text_load(path, error);
-    if (data->parser == NULL) {
+    data->run = json_text_load(path, error);
+    if (data->run == NULL) {
         return false;
     }
-    data->run = json_node_get_object(json_parser_get_root(data->parser));
     for (unsigned i = 0; i < G_N_ELEMENTS(texts); i++) {
-        if (report_json_text(data->run, texts[i], NULL) == NULL) {
+        if (json_read_text_or(data->run, texts[i], NULL) == NULL) {
             g_set_error(error, DATA_ERROR, 0,
                         "%s: found no valid key \"%s\", expected the JSON "
                         "object of a run",
@@ -118,7 +117,7 @@ read_run(ReportData *data, const char *folder, GError **error)
             return false;
         }
     }
-    data->end = report_json_count(data->run, "virtual_ns");
+    data->end = json_read_count(data->run, "virtual_ns");
     read_onset(data);
     return true;
 }
@@ -150,13 +149,11 @@ are_whole(const char *folder, GError **error)
 static void
 read_onset(ReportData *data)
 {
-    JsonArray *array = report_json_array(data->run, "violations");
-    JsonObject *first = array != NULL && json_array_get_length(array) > 0
-                            ? report_json_item(array, 0)
-                            : NULL;
+    JsonNode *first =
+        json_read_item(json_read_member(data->run, "violations"), 0);
 
-    data->onset = first != NULL ? report_json_text(first, "onset", "") : "";
-    data->since = first != NULL ? report_json_count(first, "since_ns") : 0;
+    data->onset = json_read_text(first, "onset");
+    data->since = json_read_count(first, "since_ns");
 }
 
 /* Reads the title from scenario.yaml. scenario_text() writes it as `title:
@@ -176,7 +173,7 @@ read_title(const ReportData *data)
 
         return g_strcompress(quoted);
     }
-    return g_strdup(report_json_text(data->run, "scenario", ""));
+    return g_strdup(json_read_text(data->run, "scenario"));
 }
 
 static bool
@@ -439,73 +436,18 @@ report_role_at(const ReportData *data, NodeId node, SimTime at)
 }
 
 ChartRun
-report_json_times(JsonObject *run)
+report_json_times(JsonNode *run)
 {
-    ChartRun times = {report_json_count(run, "virtual_ns"), SIM_NEVER,
-                      SIM_NEVER};
-    JsonArray *array = report_json_array(run, "violations");
-    JsonObject *first = array != NULL && json_array_get_length(array) > 0
-                            ? report_json_item(array, 0)
-                            : NULL;
+    ChartRun times = {json_read_count(run, "virtual_ns"), SIM_NEVER, SIM_NEVER};
+    JsonNode *first = json_read_item(json_read_member(run, "violations"), 0);
 
     if (first != NULL) {
-        times.failed = report_json_count(first, "at_ns");
-        times.began = json_object_has_member(first, "since_ns")
-                          ? report_json_count(first, "since_ns")
+        times.failed = json_read_count(first, "at_ns");
+        times.began = json_read_member(first, "since_ns") != NULL
+                          ? json_read_count(first, "since_ns")
                           : times.failed;
     }
     return times;
-}
-
-const char *
-report_json_text(JsonObject *object, const char *name, const char *fallback)
-{
-    JsonNode *node = json_object_get_member(object, name);
-
-    return node != NULL && json_node_get_value_type(node) == G_TYPE_STRING
-               ? json_node_get_string(node)
-               : fallback;
-}
-
-uint64_t
-report_json_count(JsonObject *object, const char *name)
-{
-    JsonNode *node = json_object_get_member(object, name);
-
-    return node != NULL && json_node_get_value_type(node) == G_TYPE_INT64 &&
-                   json_node_get_int(node) > 0
-               ? (uint64_t)json_node_get_int(node)
-               : 0;
-}
-
-JsonObject *
-report_json_object(JsonObject *object, const char *name)
-{
-    JsonNode *node = json_object_get_member(object, name);
-
-    return node != NULL && JSON_NODE_HOLDS_OBJECT(node)
-               ? json_node_get_object(node)
-               : NULL;
-}
-
-JsonArray *
-report_json_array(JsonObject *object, const char *name)
-{
-    JsonNode *node = json_object_get_member(object, name);
-
-    return node != NULL && JSON_NODE_HOLDS_ARRAY(node)
-               ? json_node_get_array(node)
-               : NULL;
-}
-
-JsonObject *
-report_json_item(JsonArray *array, unsigned index)
-{
-    JsonNode *node = json_array_get_element(array, index);
-
-    return node != NULL && JSON_NODE_HOLDS_OBJECT(node)
-               ? json_node_get_object(node)
-               : NULL;
 }
 
 void
@@ -514,7 +456,7 @@ report_data_free(ReportData *data)
     if (data == NULL) {
         return;
     }
-    g_clear_object(&data->parser);
+    g_clear_pointer(&data->run, json_node_unref);
     g_free(data->title);
     charts_free(data->charts);
     for (NodeId host = 0; host <= NODE_ID_MAX; host++) {
@@ -545,14 +487,13 @@ clear_fault(gpointer fault)
 bool
 report_data_has_operations(const ReportData *data)
 {
-    JsonObject *metrics = report_json_object(data->run, "metrics");
+    JsonNode *metrics = json_read_member(data->run, "metrics");
 
-    return metrics != NULL &&
-           report_json_count(metrics, "operations_ok") +
-                   report_json_count(metrics, "operations_fail") +
-                   report_json_count(metrics, "operations_info") +
-                   report_json_count(metrics, "operations_open") >
-               0;
+    return json_read_count(metrics, "operations_ok") +
+               json_read_count(metrics, "operations_fail") +
+               json_read_count(metrics, "operations_info") +
+               json_read_count(metrics, "operations_open") >
+           0;
 }
 
 static void

@@ -8,6 +8,7 @@
 #include <stdbool.h>
 
 #include "sim/report/chart_layout.h"
+#include "sim/util/json_read.h"
 
 /* A band of roles.csv; roles are those of metrics.h. */
 typedef struct ReportRole {
@@ -44,9 +45,8 @@ typedef struct ReportClock {
 } ReportClock;
 
 typedef struct ReportData {
-    JsonParser *parser;
-    JsonObject *run; /* of run.json, borrowed from the parser */
-    char *title;     /* of the scenario; if it has none, its name */
+    JsonNode *run; /* run.json */
+    char *title;   /* of the scenario; if it has none, its name */
     unsigned node_count;
     char *members[NODE_ID_MAX + 1]; /* by host: "storage:2", or NULL */
     /* By host: "worker", "api:2" in a group of several, or else "n3" or "c7".
@@ -57,11 +57,11 @@ typedef struct ReportData {
     /* When the first violation began and what happened then, if it was found
      * later. Otherwise `onset` is "". */
     SimTime since;
-    const char *onset;     /* borrowed from the parser */
+    const char *onset;     /* borrowed from `run` */
     GArray *roles;         /* ReportRole, by node and time as in the file */
     GArray *hits;          /* ReportHit */
     GArray *faults;        /* ReportFault */
-    GPtrArray *tests;      /* JsonObject: the lines of tests.jsonl */
+    GPtrArray *tests;      /* JsonNode: the lines of tests.jsonl */
     GArray *clocks;        /* ReportClock; empty if all are exact */
     char *scenario, *plan; /* contents of the files; NULL: missing */
     char *story;           /* all lines; NULL: folder of an older build */
@@ -90,16 +90,7 @@ const ReportRole *report_role_at(const ReportData *data, NodeId node,
                                  SimTime at);
 
 /* Returns when the run ended and failed. @run is the object of run.json. */
-ChartRun report_json_times(JsonObject *run);
-/* Return a member of @object if it has this type, and otherwise the
- * fallback. */
-const char *report_json_text(JsonObject *object, const char *name,
-                             const char *fallback);
-uint64_t report_json_count(JsonObject *object, const char *name);
-JsonObject *report_json_object(JsonObject *object, const char *name);
-JsonArray *report_json_array(JsonObject *object, const char *name);
-/* Returns item @index if it is an object, and otherwise NULL. */
-JsonObject *report_json_item(JsonArray *array, unsigned index);
+ChartRun report_json_times(JsonNode *run);
 
 /* Returns true if a client has begun an operation (nodes/client.h). */
 bool report_data_has_operations(const ReportData *data);

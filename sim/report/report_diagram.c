@@ -479,16 +479,15 @@ draw_dot(const Diagram *diagram, const Row *row)
 static const char *
 violated(const Diagram *diagram, const Row *row)
 {
-    JsonArray *array = report_json_array(diagram->data->run, "violations");
+    JsonNode *array = json_read_member(diagram->data->run, "violations");
 
-    for (unsigned i = 0; array != NULL && i < json_array_get_length(array);
-         i++) {
-        JsonObject *violation = report_json_item(array, i);
+    for (unsigned i = 0; i < json_read_length(array); i++) {
+        JsonNode *violation = json_read_item(array, i);
 
-        if (violation != NULL && row->cell != 0 &&
-            report_json_count(violation, "at_ns") == row->at &&
-            report_json_count(violation, "node") == row->cell) {
-            return report_json_text(violation, "check", "?");
+        if (JSON_NODE_HOLDS_OBJECT(violation) && row->cell != 0 &&
+            json_read_count(violation, "at_ns") == row->at &&
+            json_read_count(violation, "node") == row->cell) {
+            return json_read_text_or(violation, "check", "?");
         }
     }
     return NULL;

@@ -162,16 +162,15 @@ add_lives(ReportLog *log)
 static void
 add_violations(ReportLog *log)
 {
-    JsonArray *array = report_json_array(log->data->run, "violations");
+    JsonNode *array = json_read_member(log->data->run, "violations");
 
-    for (unsigned i = 0; array != NULL && i < json_array_get_length(array);
-         i++) {
-        JsonObject *found = report_json_item(array, i);
+    for (unsigned i = 0; i < json_read_length(array); i++) {
+        JsonNode *found = json_read_item(array, i);
 
-        if (found != NULL) {
-            add(log, report_json_count(found, "at_ns"), REPORT_LOG_VIOLATION,
-                (NodeId)MIN(report_json_count(found, "node"), NODE_ID_MAX),
-                report_json_text(found, "message", ""));
+        if (JSON_NODE_HOLDS_OBJECT(found)) {
+            add(log, json_read_count(found, "at_ns"), REPORT_LOG_VIOLATION,
+                (NodeId)MIN(json_read_count(found, "node"), NODE_ID_MAX),
+                json_read_text(found, "message"));
         }
     }
 }
@@ -202,22 +201,20 @@ by_time(gconstpointer left, gconstpointer right)
 static uint64_t
 opening_fault(const ReportData *data)
 {
-    JsonArray *all = report_json_array(data->run, "violations");
-    JsonObject *first = all != NULL && json_array_get_length(all) > 0
-                            ? report_json_item(all, 0)
-                            : NULL;
-    JsonObject *test = first != NULL ? report_tests_find(data, first) : NULL;
-    uint64_t named = (test != NULL ? report_json_count(test, "fault") : 0)
-                         ?: report_json_count(data->run, "explaining_fault");
-    SimTime until = test != NULL ? report_json_count(test, "end_ns")
+    JsonNode *first =
+        json_read_item(json_read_member(data->run, "violations"), 0);
+    JsonNode *test = report_tests_find(data, first);
+    uint64_t named = json_read_count(test, "fault")
+                         ?: json_read_count(data->run, "explaining_fault");
+    SimTime until = test != NULL ? json_read_count(test, "end_ns")
                                  : report_json_times(data->run).began;
     g_autofree char *host =
         g_strdup_printf("\\bn%" PRIu64 "\\b",
-                        first != NULL ? report_json_count(first, "node") : 0);
+                        first != NULL ? json_read_count(first, "node") : 0);
     const ReportFault *last[2] = {NULL, NULL}; /* elsewhere, and at the host */
 
     if (named != 0 ||
-        g_str_equal(report_json_text(data->run, "verdict", ""), "pass")) {
+        g_str_equal(json_read_text(data->run, "verdict"), "pass")) {
         return named;
     }
     for (unsigned i = 0; i < data->faults->len; i++) {

@@ -13,21 +13,18 @@ static void put_line(GString *out, const char *line);
 void
 report_story(GString *out, const ReportData *data)
 {
-    JsonArray *array = report_json_array(data->run, "story");
+    g_auto(GStrv) lines = json_read_texts(data->run, "story");
     g_auto(GStrv) all =
         g_strsplit(data->story != NULL ? data->story : "", "\n", -1);
     unsigned next = 0, count = g_strv_length(all);
 
-    if (array == NULL || json_array_get_length(array) == 0) {
+    if (lines[0] == NULL) {
         return;
     }
     g_string_append(out, "<section class=\"long\"><h2>In plain words</h2>\n"
                          "<ul class=\"story mono\">\n");
-    for (unsigned i = 0; i < json_array_get_length(array); i++) {
-        JsonNode *node = json_array_get_element(array, i);
-        const char *line = json_node_get_value_type(node) == G_TYPE_STRING
-                               ? json_node_get_string(node)
-                               : "";
+    for (unsigned i = 0; lines[i] != NULL; i++) {
+        const char *line = lines[i];
         unsigned place = next;
 
         while (place < count && strcmp(all[place], line) != 0) {

@@ -8,10 +8,10 @@
 #include "sim/metrics/lower_bounds.h"
 #include "sim/util/html.h"
 
-static void put_metric(GString *out, JsonObject *metrics, const char *name);
-static void put_unfinished(GString *out, JsonObject *metrics, const char *name);
+static void put_metric(GString *out, JsonNode *metrics, const char *name);
+static void put_unfinished(GString *out, JsonNode *metrics, const char *name);
 static void put_clock(GString *out, const ReportClock *clock);
-static void put_criterion(GString *out, JsonObject *row);
+static void put_criterion(GString *out, JsonNode *row);
 static void put_measured(GString *out, const char *unit, uint64_t value);
 static void put_name(GString *out, const char *name, size_t size);
 
@@ -99,19 +99,19 @@ put_clock(GString *out, const ReportClock *clock)
 void
 report_tables_criteria(GString *out, const ReportData *data)
 {
-    JsonArray *array = report_json_array(data->run, "criteria");
+    JsonNode *array = json_read_member(data->run, "criteria");
 
-    if (array == NULL || json_array_get_length(array) == 0) {
+    if (json_read_length(array) == 0) {
         return;
     }
     g_string_append(out,
                     "<section><h2>Criteria</h2>\n<div class=\"scroll\"><table>"
                     "<thead><tr><th></th><th>the scenario expects</th>"
                     "<th class=\"number\">measured</th></tr></thead><tbody>\n");
-    for (unsigned i = 0; i < json_array_get_length(array); i++) {
-        JsonObject *row = report_json_item(array, i);
+    for (unsigned i = 0; i < json_read_length(array); i++) {
+        JsonNode *row = json_read_item(array, i);
 
-        if (row != NULL) {
+        if (JSON_NODE_HOLDS_OBJECT(row)) {
             put_criterion(out, row);
         }
     }
@@ -121,11 +121,11 @@ report_tables_criteria(GString *out, const ReportData *data)
 /* Writes the row of a criterion, which may have been met, missed or not
  * judged. */
 static void
-put_criterion(GString *out, JsonObject *row)
+put_criterion(GString *out, JsonNode *row)
 {
-    JsonNode *holds = json_object_get_member(row, "holds");
-    JsonNode *measured = json_object_get_member(row, "measured");
-    const char *unit = report_json_text(row, "unit", "");
+    JsonNode *holds = json_read_member(row, "holds");
+    JsonNode *measured = json_read_member(row, "measured");
+    const char *unit = json_read_text(row, "unit");
     bool judged =
         holds != NULL && json_node_get_value_type(holds) == G_TYPE_BOOLEAN;
     bool good = judged && json_node_get_boolean(holds);
@@ -137,13 +137,13 @@ put_criterion(GString *out, JsonObject *row)
                            !judged ? "–"
                            : good  ? "✓"
                                    : "✗");
-    html_text(out, report_json_text(row, "criterion", "?"));
+    html_text(out, json_read_text_or(row, "criterion", "?"));
     g_string_append(out, "</td><td class=\"number\">");
     if (measured == NULL ||
         json_node_get_value_type(measured) != G_TYPE_INT64) {
         g_string_append(out, judged ? "not in time" : "not judged");
     } else {
-        put_measured(out, unit, report_json_count(row, "measured"));
+        put_measured(out, unit, json_read_count(row, "measured"));
     }
     g_string_append(out, "</td></tr>\n");
 }
@@ -177,13 +177,12 @@ report_tables_faults(GString *out, const ReportData *data)
 {
     static const char *const columns[] = {"configured", "drawn", "applied",
                                           "mattered"};
-    JsonObject *faults = report_json_object(data->run, "faults");
-    g_autoptr(GList) kinds = NULL;
+    JsonNode *faults = json_read_member(data->run, "faults");
+    g_autoptr(GList) kinds = json_read_names(faults);
 
-    if (faults == NULL || json_object_get_size(faults) == 0) {
+    if (kinds == NULL) {
         return;
     }
-    kinds = json_object_get_members(faults);
     g_string_append(out,
                     "<section><h2>Faults</h2>\n<p class=\"note\">Configured: "
                     "entries of the scenario that ask for this kind. Drawn: "
@@ -195,9 +194,9 @@ report_tables_faults(GString *out, const ReportData *data)
     }
     g_string_append(out, "</tr></thead><tbody>\n");
     for (GList *kind = kinds; kind != NULL; kind = kind->next) {
-        JsonObject *row = report_json_object(faults, kind->data);
+        JsonNode *row = json_read_member(faults, kind->data);
 
-        if (row == NULL) {
+        if (!JSON_NODE_HOLDS_OBJECT(row)) {
             continue;
         }
         g_string_append(out, "<tr><td>");
@@ -205,7 +204,7 @@ report_tables_faults(GString *out, const ReportData *data)
         g_string_append(out, "</td>");
         for (unsigned i = 0; i < G_N_ELEMENTS(columns); i++) {
             g_string_append(out, "<td class=\"number\">");
-            html_count(out, report_json_count(row, columns[i]));
+            html_count(out, json_read_count(row, columns[i]));
             g_string_append(out, "</td>");
         }
         g_string_append(out, "</tr>\n");
@@ -215,14 +214,14 @@ report_tables_faults(GString *out, const ReportData *data)
 
 /* Returns false for a metric of leaders or clients if the run had none. */
 static bool
-applies(const ReportData *data, JsonObject *metrics, const char *name)
+applies(const ReportData *data, JsonNode *metrics, const char *name)
 {
     bool clients = report_data_has_operations(data);
     const CompanionMetric *metric;
 
     for (unsigned i = 0; (metric = companion_metric(i)) != NULL; i++) {
         if (metric->stated && strcmp(metric->name, name) == 0) {
-            return data->has_roles || report_json_count(metrics, name) > 0;
+            return data->has_roles || json_read_count(metrics, name) > 0;
         }
     }
     if (g_str_has_prefix(name, "steady_latency_") &&
@@ -232,12 +231,12 @@ applies(const ReportData *data, JsonObject *metrics, const char *name)
     if (g_regex_match_simple(
             "^(operations_|open_max|outage|latency_|recovery_|unrecovered)",
             name, 0, 0)) {
-        return clients || report_json_count(metrics, name) > 0;
+        return clients || json_read_count(metrics, name) > 0;
     }
     /* Without roles, the whole run counts as leaderless. */
     return data->has_roles ||
            (strcmp(name, "leaderless_ns") != 0 &&
-            (report_json_count(metrics, name) > 0 ||
+            (json_read_count(metrics, name) > 0 ||
              !g_regex_match_simple("leader|_term|^(elections|candidacies|"
                                    "commits|compared|failover|takeover)",
                                    name, 0, 0)));
@@ -246,13 +245,12 @@ applies(const ReportData *data, JsonObject *metrics, const char *name)
 void
 report_tables_metrics(GString *out, const ReportData *data)
 {
-    JsonObject *metrics = report_json_object(data->run, "metrics");
-    g_autoptr(GList) names = NULL;
+    JsonNode *metrics = json_read_member(data->run, "metrics");
+    g_autoptr(GList) names = json_read_names(metrics);
 
-    if (metrics == NULL || json_object_get_size(metrics) == 0) {
+    if (names == NULL) {
         return;
     }
-    names = json_object_get_members(metrics);
     g_string_append(out, "<section><h2>Metrics</h2>\n<dl class=\"metrics\">\n");
     for (GList *name = names; name != NULL; name = name->next) {
         if (applies(data, metrics, name->data)) {
@@ -264,9 +262,9 @@ report_tables_metrics(GString *out, const ReportData *data)
 
 /* Writes a metric with the unit that its name ends with. */
 static void
-put_metric(GString *out, JsonObject *metrics, const char *name)
+put_metric(GString *out, JsonNode *metrics, const char *name)
 {
-    uint64_t value = report_json_count(metrics, name);
+    uint64_t value = json_read_count(metrics, name);
     size_t size = strlen(name);
     bool time = g_str_has_suffix(name, "_ns");
     bool bytes = g_str_has_suffix(name, "_bytes");
@@ -306,13 +304,13 @@ put_metric(GString *out, JsonObject *metrics, const char *name)
 static uint64_t
 total_of(const void *metrics, const char *name)
 {
-    return report_json_count((JsonObject *)metrics, name);
+    return json_read_count((JsonNode *)metrics, name);
 }
 
 /* Marks a value that would have changed if something had ended. A mean or a
  * quantile of a companion may also have fallen. */
 static void
-put_unfinished(GString *out, JsonObject *metrics, const char *name)
+put_unfinished(GString *out, JsonNode *metrics, const char *name)
 {
     const char *reason =
         lower_bounds_reason(name, total_of(metrics, name), total_of, metrics);

@@ -11,7 +11,7 @@ GPtrArray *
 report_tests_load(const char *folder)
 {
     GPtrArray *tests =
-        g_ptr_array_new_with_free_func((GDestroyNotify)json_object_unref);
+        g_ptr_array_new_with_free_func((GDestroyNotify)json_node_unref);
     g_autofree char *path = g_build_filename(folder, "tests.jsonl", NULL);
     g_autofree char *text = NULL;
     g_auto(GStrv) lines = g_strsplit(
@@ -21,24 +21,24 @@ report_tests_load(const char *folder)
         g_autoptr(JsonNode) root = json_read_parse(*line);
 
         if (root != NULL && JSON_NODE_HOLDS_OBJECT(root)) {
-            g_ptr_array_add(tests, json_node_dup_object(root));
+            g_ptr_array_add(tests, json_node_ref(root));
         }
     }
     return tests;
 }
 
-JsonObject *
-report_tests_find(const ReportData *data, JsonObject *violation)
+JsonNode *
+report_tests_find(const ReportData *data, JsonNode *violation)
 {
-    const char *name = report_json_text(violation, "name", NULL);
+    const char *name = json_read_text_or(violation, "name", NULL);
 
     for (unsigned i = 0; name != NULL && i < data->tests->len; i++) {
-        JsonObject *test = data->tests->pdata[i];
+        JsonNode *test = data->tests->pdata[i];
 
         if (report_tests_is(test, "failed") &&
-            g_str_equal(report_json_text(test, "name", ""), name) &&
-            report_json_count(test, "client") ==
-                report_json_count(violation, "node")) {
+            g_str_equal(json_read_text(test, "name"), name) &&
+            json_read_count(test, "client") ==
+                json_read_count(violation, "node")) {
             return test;
         }
     }
@@ -46,7 +46,7 @@ report_tests_find(const ReportData *data, JsonObject *violation)
 }
 
 bool
-report_tests_is(JsonObject *test, const char *outcome)
+report_tests_is(JsonNode *test, const char *outcome)
 {
-    return g_str_equal(report_json_text(test, "outcome", ""), outcome);
+    return g_str_equal(json_read_text(test, "outcome"), outcome);
 }

@@ -8,11 +8,11 @@
 /* The outcomes, from the least important one on, and NULL. */
 extern const char *const report_tests_outcomes[];
 
-/* Returns a JsonObject for each valid line of tests.jsonl, which may be
+/* Returns a JsonNode for each valid line of tests.jsonl, which may be
  * missing. The caller owns the list. */
 GPtrArray *report_tests_load(const char *folder);
 /* Returns the result of the test that @violation is about, or NULL. */
-JsonObject *report_tests_find(const ReportData *data, JsonObject *violation);
-bool report_tests_is(JsonObject *test, const char *outcome);
+JsonNode *report_tests_find(const ReportData *data, JsonNode *violation);
+bool report_tests_is(JsonNode *test, const char *outcome);
 
 #endif

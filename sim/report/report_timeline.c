@@ -355,20 +355,20 @@ draw_hits(const Timeline *timeline)
 }
 
 static void
-draw_test(const Timeline *timeline, JsonObject *test, const char *outcome,
+draw_test(const Timeline *timeline, JsonNode *test, const char *outcome,
           unsigned lane)
 {
-    SimTime begin = report_json_count(test, "begin_ns");
-    SimTime end = MAX(begin, report_json_count(test, "end_ns"));
-    const char *name = report_json_text(test, "name", "");
+    SimTime begin = json_read_count(test, "begin_ns");
+    SimTime end = MAX(begin, json_read_count(test, "end_ns"));
+    const char *name = json_read_text(test, "name");
     g_autofree char *class = g_strconcat("test t-", outcome, NULL);
     unsigned y = timeline->axis_top + lane * FAULT_HEIGHT;
 
     g_string_append(timeline->out, "<g><title>");
     html_printf(timeline->out, "%s: %s, %.3f s to %.3f s\n%s\n%s", name,
                 outcome, (double)begin / 1e9, (double)end / 1e9,
-                report_json_text(test, "message", ""),
-                report_json_text(test, "reason", ""));
+                json_read_text(test, "message"),
+                json_read_text(test, "reason"));
     g_string_append(timeline->out, "</title>");
     put_bar(timeline, class, begin, end, y, FAULT_HEIGHT - 2);
     put_label(timeline, "faultname", begin, end, y + 11, name, 0);
@@ -399,8 +399,8 @@ draw_tests(Timeline timeline, GString *out)
         SimTime free_from[TEST_LANES] = {0};
 
         for (unsigned i = 0, drawn = 0; i < tests->len && drawn < CROWD; i++) {
-            JsonObject *test = tests->pdata[i];
-            SimTime begin = report_json_count(test, "begin_ns");
+            JsonNode *test = tests->pdata[i];
+            SimTime begin = json_read_count(test, "begin_ns");
             unsigned lane = 0;
 
             while (lane < TEST_LANES && free_from[lane] > begin) {
@@ -408,7 +408,7 @@ draw_tests(Timeline timeline, GString *out)
             }
             lane = lane < TEST_LANES ? lane : i % TEST_LANES;
             free_from[lane] =
-                MAX(free_from[lane], report_json_count(test, "end_ns"));
+                MAX(free_from[lane], json_read_count(test, "end_ns"));
             if (report_tests_is(test, "failed")) { /* it may be very short */
                 free_from[lane] += (SimTime)(timeline.span / 100);
             }
@@ -484,27 +484,26 @@ draw_onset(const Timeline *timeline)
 static void
 draw_violations(const Timeline *timeline)
 {
-    JsonArray *array = report_json_array(timeline->data->run, "violations");
+    JsonNode *array = json_read_member(timeline->data->run, "violations");
     GString *out = timeline->out;
     SimTime drawn = SIM_NEVER;
 
-    for (unsigned i = 0; array != NULL && i < json_array_get_length(array);
-         i++) {
-        JsonObject *violation = report_json_item(array, i);
+    for (unsigned i = 0; i < json_read_length(array); i++) {
+        JsonNode *violation = json_read_item(array, i);
         SimTime at;
         NodeId node;
 
-        if (violation == NULL) {
+        if (!JSON_NODE_HOLDS_OBJECT(violation)) {
             continue;
         }
-        at = report_json_count(violation, "at_ns");
-        node = (NodeId)MIN(report_json_count(violation, "node"), UINT32_MAX);
+        at = json_read_count(violation, "at_ns");
+        node = (NodeId)MIN(json_read_count(violation, "node"), UINT32_MAX);
         if (at != drawn) {
             g_string_append_printf(out,
                                    "<g class=\"z violation\" data-a=\"%.9f\" "
                                    "transform=\"translate(%.1f 0)\"><title>",
                                    share(timeline, at), place(timeline, at));
-            html_text(out, report_json_text(violation, "check", ""));
+            html_text(out, json_read_text(violation, "check"));
             g_string_append(out, " at ");
             html_time(out, at, true);
             g_string_append_printf(

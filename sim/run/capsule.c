@@ -19,6 +19,7 @@
 #include "sim/util/backtrace.h"
 #include "sim/util/build_id.h"
 #include "sim/util/git_ignore.h"
+#include "sim/util/json_read.h"
 #include "sim/util/json_text.h"
 #include "sim/util/pinned_file.h"
 #include "sim/util/shell_word.h"
@@ -135,27 +136,17 @@ bool
 capsule_of_other(const char *folder, const RunOptions *options,
                  const RunResult *result)
 {
-    g_autofree char *json = g_build_filename(folder, "run.json", NULL);
     g_autofree char *ours = g_utf8_make_valid(options->scenario, -1);
     g_autofree char *our_path = g_canonicalize_filename(ours, NULL);
     g_autofree char *hash =
         g_strdup_printf("%016" PRIx64, result->scenario_hash);
-    g_autofree char *path = NULL;
-    g_autoptr(JsonParser) parser = json_text_load(json, NULL);
-    JsonObject *run;
-
-    if (parser == NULL) {
-        return false;
-    }
-    run = json_node_get_object(json_parser_get_root(parser));
+    g_autoptr(JsonNode) run = json_text_load_in(folder, "run.json");
     /* Folders of older builds have no path. */
-    path = g_canonicalize_filename(
-        json_object_get_string_member_with_default(run, "scenario_path", "/"),
-        NULL);
-    return strcmp(path, our_path) != 0 &&
-           strcmp(json_object_get_string_member_with_default(
-                      run, "scenario_hash", ""),
-                  hash) != 0;
+    g_autofree char *path = g_canonicalize_filename(
+        json_read_text_or(run, "scenario_path", "/"), NULL);
+
+    return run != NULL && strcmp(path, our_path) != 0 &&
+           strcmp(json_read_text(run, "scenario_hash"), hash) != 0;
 }
 
 /* Writes the members of the groups that have a name, for pictures and

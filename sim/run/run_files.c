@@ -13,6 +13,7 @@
 #include "sim/trace/trace.h"
 #include "sim/trace/trace_perfetto.h"
 #include "sim/trace/trace_shiviz.h"
+#include "sim/util/json_read.h"
 #include "sim/util/json_text.h"
 
 /* The number of records shown for a failure. */
@@ -107,18 +108,13 @@ is_same_run(const char *one, const char *other)
         "digest",       "seed",          "explore_order", "isolation",
         "bugs",         "build",         "scenario_hash", "plan_hash",
         "program_hash", "companion_hash"};
-    g_autofree char *one_path = g_build_filename(one, "run.json", NULL);
-    g_autofree char *other_path = g_build_filename(other, "run.json", NULL);
-    g_autoptr(JsonParser) first = json_text_load(one_path, NULL);
-    g_autoptr(JsonParser) second =
-        first != NULL ? json_text_load(other_path, NULL) : NULL;
-    bool same = second != NULL;
+    g_autoptr(JsonNode) first = json_text_load_in(one, "run.json");
+    g_autoptr(JsonNode) second = json_text_load_in(other, "run.json");
+    bool same = true;
 
     for (unsigned i = 0; same && i < G_N_ELEMENTS(keys); i++) {
-        JsonNode *was = json_object_get_member(
-            json_node_get_object(json_parser_get_root(first)), keys[i]);
-        JsonNode *is = json_object_get_member(
-            json_node_get_object(json_parser_get_root(second)), keys[i]);
+        JsonNode *was = json_read_member(first, keys[i]);
+        JsonNode *is = json_read_member(second, keys[i]);
 
         same = was != NULL && is != NULL && json_node_equal(was, is);
     }

@@ -303,13 +303,13 @@ has_file(const RunFolder *folder, const char *path, GError **error)
 static bool
 read_json(RunFolder *folder, const char *path, GError **error)
 {
-    g_autoptr(JsonParser) parser = json_text_load(path, error);
+    g_autoptr(JsonNode) root = json_text_load(path, error);
     const char *missing = NULL;
 
-    if (parser == NULL) {
+    if (root == NULL) {
         return false;
     }
-    if (!read_object(folder, json_parser_get_root(parser), &missing)) {
+    if (!read_object(folder, root, &missing)) {
         g_set_error(
             error, RUN_FOLDER_ERROR, 0,
             "%s: found no valid key \"%s\", expected the JSON object of a run",

@@ -313,9 +313,7 @@ void
 scenario_secrets_mask_run(const char *folder)
 {
     g_autofree char *path = g_build_filename(folder, "scenario.yaml", NULL);
-    g_autofree char *json = g_build_filename(folder, "source.json", NULL);
-    g_autoptr(JsonParser) parser = json_text_load(json, NULL);
-    JsonNode *source = parser != NULL ? json_parser_get_root(parser) : NULL;
+    g_autoptr(JsonNode) source = json_text_load_in(folder, "source.json");
     const char *from = json_read_text(source, "folder");
     g_autofree char *file = g_canonicalize_filename(
         json_read_text(source, "file"), *from == '/' ? from : NULL);

@@ -168,7 +168,7 @@ read_violation(JsonNode *object, ResultsRow *row)
     if (found == NULL) {
         return;
     }
-    row->violation_count = json_array_get_length(json_node_get_array(list));
+    row->violation_count = json_read_length(list);
     row->violation.at = (SimTime)number(found, "at_ns");
     row->violation.node = (NodeId)number(found, "node");
     g_strlcpy(row->violation.check, json_read_text(found, "check"),
@@ -186,10 +186,7 @@ read_violation(JsonNode *object, ResultsRow *row)
 static void
 read_metrics(JsonNode *object, ResultsRow *row)
 {
-    g_autoptr(GList) names =
-        object != NULL && JSON_NODE_HOLDS_OBJECT(object)
-            ? json_object_get_members(json_node_get_object(object))
-            : NULL;
+    g_autoptr(GList) names = json_read_names(object);
 
     for (GList *name = names;
          name != NULL && row->metric_count < RUN_METRICS_MAX;

@@ -25,9 +25,8 @@ load(const RetestPlan *plan, GError **error)
 static bool
 is_own(const RetestPlan *plan)
 {
-    return g_str_has_prefix(
-        json_read_text(json_parser_get_root(plan->finding), "kind"),
-        "hidden-error:");
+    return g_str_has_prefix(json_read_text(plan->finding, "kind"),
+                            "hidden-error:");
 }
 
 /* Returns all that decides the baseline. The caller owns the text. */
@@ -85,9 +84,10 @@ static void
 judge(const RetestPlan *plan, RunOptions run, void *shared, const char *out,
       RetestResult *result)
 {
-    JsonNode *finding = json_parser_get_root(plan->finding);
-    g_autoptr(JsonNode) record =
-        finding ? tries_record_read(plan->path, finding) : NULL;
+    JsonNode *finding = plan->finding;
+    g_autoptr(JsonNode) record = JSON_NODE_HOLDS_OBJECT(finding)
+                                     ? tries_record_read(plan->path, finding)
+                                     : NULL;
     g_autoptr(TryRuns) own = NULL;
     g_autoptr(GError) error = NULL;
     TriesAgain again = {0};

@@ -39,8 +39,7 @@ json_read_member(JsonNode *node, const char *name)
 JsonNode *
 json_read_item(JsonNode *node, unsigned index)
 {
-    return node != NULL && JSON_NODE_HOLDS_ARRAY(node) &&
-                   index < json_array_get_length(json_node_get_array(node))
+    return index < json_read_length(node)
                ? json_array_get_element(json_node_get_array(node), index)
                : NULL;
 }
@@ -64,10 +63,7 @@ json_read_texts(JsonNode *node, const char *name)
 {
     g_autoptr(GStrvBuilder) texts = g_strv_builder_new();
     JsonNode *list = json_read_member(node, name), *item;
-    g_autoptr(GList) keys =
-        list != NULL && JSON_NODE_HOLDS_OBJECT(list)
-            ? json_object_get_members(json_node_get_object(list))
-            : NULL;
+    g_autoptr(GList) keys = json_read_names(list);
 
     keys = g_list_sort(keys, (GCompareFunc)strcmp);
     for (const GList *key = keys; key != NULL; key = key->next) {
@@ -86,5 +82,42 @@ json_read_number(JsonNode *node, const char *name)
 
     return member != NULL && JSON_NODE_HOLDS_VALUE(member)
                ? json_node_get_int(member)
+               : 0;
+}
+
+unsigned
+json_read_length(JsonNode *node)
+{
+    return node != NULL && JSON_NODE_HOLDS_ARRAY(node)
+               ? json_array_get_length(json_node_get_array(node))
+               : 0;
+}
+
+GList *
+json_read_names(JsonNode *node)
+{
+    return node != NULL && JSON_NODE_HOLDS_OBJECT(node)
+               ? json_object_get_members(json_node_get_object(node))
+               : NULL;
+}
+
+const char *
+json_read_text_or(JsonNode *node, const char *name, const char *fallback)
+{
+    JsonNode *member = json_read_member(node, name);
+
+    return member != NULL && json_node_get_value_type(member) == G_TYPE_STRING
+               ? json_node_get_string(member)
+               : fallback;
+}
+
+uint64_t
+json_read_count(JsonNode *node, const char *name)
+{
+    JsonNode *member = json_read_member(node, name);
+
+    return member != NULL && json_node_get_value_type(member) == G_TYPE_INT64 &&
+                   json_node_get_int(member) > 0
+               ? (uint64_t)json_node_get_int(member)
                : 0;
 }

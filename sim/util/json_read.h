@@ -14,10 +14,17 @@ JsonNode *json_read_parse(const char *text);
 JsonNode *json_read_member(JsonNode *node, const char *name);
 JsonNode *json_read_item(JsonNode *node, unsigned index);
 const char *json_read_text(JsonNode *node, const char *name);
+const char *json_read_text_or(JsonNode *node, const char *name,
+                              const char *fallback);
+/* Returns 0 unless the member is a positive integer. */
+uint64_t json_read_count(JsonNode *node, const char *name);
 /* A truth value counts as 0 or 1. */
 int64_t json_read_number(JsonNode *node, const char *name);
 /* Returns the texts in the array @name, or the sorted keys of the object @name.
  * The caller owns the list, which ends with NULL. */
 char **json_read_texts(JsonNode *node, const char *name);
+unsigned json_read_length(JsonNode *node);
+/* Returns the borrowed names of an object, in a list that the caller owns. */
+GList *json_read_names(JsonNode *node);
 
 #endif

@@ -64,7 +64,7 @@ json_text(JsonBuilder *json)
     return g_string_free(text, FALSE);
 }
 
-JsonParser *
+JsonNode *
 json_text_load(const char *path, GError **error)
 {
     g_autoptr(JsonParser) parser = json_parser_new();
@@ -78,7 +78,7 @@ json_text_load(const char *path, GError **error)
         json_parser_load_from_data(parser, text, (gssize)size, &wrong)) {
         root = json_parser_get_root(parser);
         if (root != NULL && JSON_NODE_HOLDS_OBJECT(root)) {
-            return g_steal_pointer(&parser);
+            return json_parser_steal_root(parser);
         }
     } else {
         /* The message begins with "<data>:LINE:COLUMN: " if the error has a
@@ -103,4 +103,12 @@ void
 json_text_number(JsonBuilder *json, const char *name, gint64 number)
 {
     MEMBER(name, int, number);
+}
+
+JsonNode *
+json_text_load_in(const char *folder, const char *name)
+{
+    g_autofree char *path = g_build_filename(folder, name, NULL);
+
+    return json_text_load(path, NULL);
 }

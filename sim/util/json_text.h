@@ -22,8 +22,10 @@ void json_text_number(JsonBuilder *json, const char *name, gint64 number);
     json_builder_begin_array(json_builder_set_member_name(json, name))
 #define json_text_object(json, name)                                           \
     json_builder_begin_object(json_builder_set_member_name(json, name))
-/* Reads a file with one JSON object. The caller owns the parser, whose root is
- * that object. On an error, returns NULL and sets @error to one line. */
-JsonParser *json_text_load(const char *path, GError **error);
+/* Reads a file with one JSON object, which the caller owns. On an error,
+ * returns NULL and sets @error to one line. */
+JsonNode *json_text_load(const char *path, GError **error);
+/* Like json_text_load(), for the file @name in @folder. */
+JsonNode *json_text_load_in(const char *folder, const char *name);
 
 #endif

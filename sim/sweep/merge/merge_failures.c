@@ -149,10 +149,9 @@ static const char *
 broken_file(const char *folder)
 {
     static const char *const needed[] = {"scenario.yaml", "plan.yaml"};
-    g_autofree char *json = g_build_filename(folder, "run.json", NULL);
-    g_autoptr(JsonParser) parser = json_text_load(json, NULL);
+    g_autoptr(JsonNode) run = json_text_load_in(folder, "run.json");
 
-    for (unsigned i = 0; parser != NULL && i < G_N_ELEMENTS(needed); i++) {
+    for (unsigned i = 0; run != NULL && i < G_N_ELEMENTS(needed); i++) {
         g_autofree char *path = g_build_filename(folder, needed[i], NULL);
         struct stat status;
 
@@ -160,7 +159,7 @@ broken_file(const char *folder)
             return needed[i];
         }
     }
-    return parser == NULL ? "run.json" : NULL;
+    return run == NULL ? "run.json" : NULL;
 }
 
 /* An earlier folder in which somebody has worked is kept beside the new one.
@@ -236,7 +235,7 @@ rename_run(const char *copy, const char *name, GError **error)
     return true;
 }
 
-/* Edits the line of a member, because a parser may round the numbers. */
+/* Edits the line of a member, because a run may round the numbers. */
 static void
 set_member(GString *json, const char *name, const char *text)
 {
