@@ -125,7 +125,6 @@ print_json(const RunFolder *sides[2], BisectOutcome outcome,
     static const char *const names[] = {"a", "b"};
     JsonBuilder *json = json_builder_new();
     g_autoptr(GArray) differences = differences_of(sides);
-    g_autofree char *text = NULL;
 
     json_builder_begin_object(json);
     MEMBER("same", boolean, outcome == BISECT_SAME);
@@ -159,8 +158,7 @@ print_json(const RunFolder *sides[2], BisectOutcome outcome,
         json_builder_end_object(json);
     }
     json_builder_end_object(json);
-    text = json_text(json);
-    puts(text);
+    json_text_print(json);
 }
 
 /* Writes null if that side has ended. */

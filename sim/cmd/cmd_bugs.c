@@ -267,7 +267,6 @@ static void
 print_json(void)
 {
     JsonBuilder *json = json_builder_new();
-    g_autofree char *text = NULL;
 
     json_builder_begin_object(json);
     MEMBER("compiled_in", boolean, SEEDBED_BUGS);
@@ -285,8 +284,7 @@ print_json(void)
     }
     json_builder_end_array(json);
     json_builder_end_object(json);
-    text = json_text(json);
-    puts(text);
+    json_text_print(json);
 }
 
 static void

@@ -614,7 +614,6 @@ print_json(const Check *check, const char *svg)
     const LinearCounts *counts = linear_counts(check->linear);
     const GPtrArray *failures = linear_failures(check->linear);
     JsonBuilder *json = json_builder_new();
-    char *text;
 
     json_builder_begin_object(json);
     MEMBER("history", string, check->path);
@@ -657,9 +656,7 @@ print_json(const Check *check, const char *svg)
         MEMBER("svg", string, svg);
     }
     json_builder_end_object(json);
-    text = json_text(json);
-    puts(text);
-    g_free(text);
+    json_text_print(json);
 }
 
 static void

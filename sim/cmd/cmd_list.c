@@ -484,7 +484,7 @@ print_json(const Subject *subject)
         list_table_add_json(json, &presets);
     }
     json_builder_end_object(json);
-    list_table_print_json(json);
+    json_text_print(g_steal_pointer(&json));
 }
 
 static void
@@ -525,6 +525,6 @@ print_subjects(bool as_json)
     }
     json_builder_end_object(json);
     if (as_json) {
-        list_table_print_json(json);
+        json_text_print(g_steal_pointer(&json));
     }
 }

@@ -170,7 +170,6 @@ print_json(const RunOptions *run, const MutateResult *result,
            const unsigned *totals, const char *problem)
 {
     JsonBuilder *json = json_builder_begin_object(json_builder_new());
-    g_autofree char *text = NULL;
 
     json_text_member(json, "problem", problem);
     json_text_number(json, "seeds", (gint64)result->seeds);
@@ -198,8 +197,7 @@ print_json(const RunOptions *run, const MutateResult *result,
         }
         json_builder_end_object(json);
     }
-    text = json_text(json_builder_end_object(json_builder_end_array(json)));
-    puts(text);
+    json_text_print(json_builder_end_object(json_builder_end_array(json)));
 }
 
 static int

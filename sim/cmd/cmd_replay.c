@@ -622,7 +622,6 @@ print_json(const Replay *replay)
     const RunDifference *difference = &replay->result.difference;
     g_autofree char *run = run_json(&replay->options, &replay->result);
     JsonBuilder *json = json_builder_new();
-    g_autofree char *text = NULL;
 
     json_builder_begin_object(json);
     MEMBER("folder", string, replay->folder->path);
@@ -653,6 +652,5 @@ print_json(const Replay *replay)
     json_builder_set_member_name(json, "run");
     json_builder_add_value(json, json_from_string(run, NULL));
     json_builder_end_object(json);
-    text = json_text(json);
-    puts(text);
+    json_text_print(json);
 }

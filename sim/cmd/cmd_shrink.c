@@ -136,13 +136,11 @@ tell_finding(const char *folder, bool json, bool quiet)
 
     if (json) {
         JsonBuilder *object = json_builder_begin_object(json_builder_new());
-        g_autofree char *text = NULL;
 
         json_text_member(object, "folder", folder);
         json_text_member(object, "out", folder);
         json_text_member(object, "message", words);
-        text = json_text(json_builder_end_object(object));
-        puts(text);
+        json_text_print(json_builder_end_object(object));
     } else if (!quiet) {
         printf("%s %s\n", folder, words);
     }

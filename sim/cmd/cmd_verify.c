@@ -540,7 +540,6 @@ print_json(const Verify *work)
 {
     JsonBuilder *json = json_builder_new();
     g_autofree char *seed = g_strdup_printf("%" PRIu64, work->options.seed);
-    g_autofree char *text = NULL;
 
     json_builder_begin_object(json);
     MEMBER("scenario", string, work->cells[0].name);
@@ -579,6 +578,5 @@ print_json(const Verify *work)
         json_builder_end_object(json);
     }
     json_builder_end_object(json);
-    text = json_text(json);
-    puts(text);
+    json_text_print(json);
 }

@@ -3,6 +3,7 @@
  * because version 1.6 leaves some control characters unescaped. */
 #include "sim/util/json_text.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "nodes/tables/json_tokens.h"
@@ -111,4 +112,12 @@ json_text_load_in(const char *folder, const char *name)
     g_autofree char *path = g_build_filename(folder, name, NULL);
 
     return json_text_load(path, NULL);
+}
+
+void
+json_text_print(JsonBuilder *json)
+{
+    g_autofree char *text = json_text(json);
+
+    puts(text);
 }

@@ -8,6 +8,8 @@
 /* Returns the finished object as indented text, which the caller owns. Takes
  * @json. */
 char *json_text(JsonBuilder *json);
+/* Prints json_text() on standard output. Takes @json. */
+void json_text_print(JsonBuilder *json);
 /* Adds the member @name to an open object. Bytes of @text that are not UTF-8
  * are replaced, and NULL becomes "". */
 void json_text_member(JsonBuilder *json, const char *name, const char *text);

@@ -128,14 +128,6 @@ print_wrapped(const char *text, unsigned wide)
 }
 
 void
-list_table_print_json(JsonBuilder *json)
-{
-    g_autofree char *text = json_text(g_object_ref(json));
-
-    puts(text);
-}
-
-void
 list_table_add_json(JsonBuilder *json, const Subject *subject)
 {
     Table table = list_table_fill(subject);

@@ -31,7 +31,5 @@ void list_table_add(Table *table, const char *first,
 void list_table_print(const Subject *subject);
 /* Adds the rows of @subject to @json, as an array of objects. */
 void list_table_add_json(JsonBuilder *json, const Subject *subject);
-/* Prints the complete value that @json holds. */
-void list_table_print_json(JsonBuilder *json);
 
 #endif
