@@ -34,7 +34,7 @@ cmd_bisect(int argc, char **argv)
     g_autoptr(GString) words = g_string_new(NULL);
     BisectPlace place = {0};
     BisectOutcome outcome = BISECT_FAILED;
-    GError *error = NULL;
+    g_autoptr(GError) error = NULL;
     char *operands[2];
     int status;
 
@@ -51,7 +51,6 @@ cmd_bisect(int argc, char **argv)
     if (error != NULL) {
         bisect_place_clear(&place);
         command_complain("bisect", "%s", error->message);
-        g_error_free(error);
         return RUN_BAD_ARGUMENTS;
     }
     g_assert(a != NULL && b != NULL);

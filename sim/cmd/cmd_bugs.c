@@ -99,7 +99,7 @@ measure(const Given *given)
                                                             : "out/bugs"};
     g_autofree int *bugs = NULL;
     g_autoptr(GArray) tries = NULL;
-    GError *error = NULL;
+    g_autoptr(GError) error = NULL;
 
     if (!SEEDBED_BUGS) {
         command_complain(VERB, "--measure: this build has no planted bugs; "
@@ -121,7 +121,6 @@ measure(const Given *given)
     }
     if (tries == NULL) {
         command_complain(VERB, "%s", error->message);
-        g_error_free(error);
         return RUN_BAD_ARGUMENTS;
     }
     return conclude(given, &options, tries);
@@ -133,7 +132,7 @@ conclude(const Given *given, const BugsMeasureOptions *options,
 {
     g_autoptr(GArray) rows = bugs_report_rows(tries);
     unsigned missed = bugs_report_missed(rows);
-    GError *error = NULL;
+    g_autoptr(GError) error = NULL;
 
     if (rows->len == 0) {
         command_complain(VERB, "stopped before a try had ended; run the same "
@@ -142,7 +141,6 @@ conclude(const Given *given, const BugsMeasureOptions *options,
     }
     if (!bugs_report_write(options, rows, &error)) {
         command_complain(VERB, "%s", error->message);
-        g_error_free(error);
         return RUN_INTERNAL;
     }
     if (given->json) {

@@ -232,7 +232,7 @@ judge(const Question *question)
                                                             : question->path,
                    .tuples = question->tuples};
     LinearOptions options = {0};
-    GError *error = NULL;
+    g_autoptr(GError) error = NULL;
     int status = RUN_BAD_ARGUMENTS;
 
     if (!options_of(question, &check, &options)) {
@@ -272,7 +272,6 @@ judge(const Question *question)
     }
     if (error != NULL) {
         command_complain("check", "%s", error->message);
-        g_error_free(error);
     }
     linear_free(check.linear);
     check_hints_clear(&check.hints);
@@ -363,7 +362,7 @@ options_of(const Question *question, Check *check, LinearOptions *options)
     const char *time_limit = question->time_limit;
     const char *memory_limit = question->memory_limit;
     g_autofree char *model = model_text(question, check->origin);
-    GError *error = NULL;
+    g_autoptr(GError) error = NULL;
     uint64_t time = 600 * SIM_S, memory = MEMORY_DEFAULT;
     bool bad_time =
         time_limit != NULL && !quantity_duration(time_limit, &time, &error);
@@ -373,7 +372,6 @@ options_of(const Question *question, Check *check, LinearOptions *options)
         command_complain("check", "%s: %s",
                          bad_time ? "--time-limit" : "--memory-limit",
                          error->message);
-        g_error_free(error);
         return false;
     }
     check->model = linear_models_find(model, &error);
@@ -382,7 +380,6 @@ options_of(const Question *question, Check *check, LinearOptions *options)
 
         command_complain("check", "%s%s", named ? "--model: " : "",
                          error->message);
-        g_error_free(error);
         return false;
     }
     check->direct = linear_models_anomalies(check->model);

@@ -61,7 +61,7 @@ cmd_plot(int argc, char **argv)
          "DIR"},
         COMMAND_QUIET(&quiet),
         {NULL, 0, 0, 0, NULL, NULL, NULL}};
-    GError *error = NULL;
+    g_autoptr(GError) error = NULL;
     char *operands[2];
     bool good;
     int status;
@@ -110,7 +110,6 @@ cmd_plot(int argc, char **argv)
                      ? RUN_BAD_ARGUMENTS
                      : RUN_INTERNAL;
         command_complain("plot", "%s", error->message);
-        g_error_free(error);
         return status;
     }
     return 0;

@@ -182,7 +182,7 @@ replay_folder(Replay *replay, SimTime until)
 {
     const ReplayOptions *given = replay->given;
     bool visits = replay->visit.host != 0;
-    GError *error = NULL;
+    g_autoptr(GError) error = NULL;
     int status;
 
     replay->options.checkpoints = replay->folder->checkpoints;
@@ -216,7 +216,6 @@ replay_folder(Replay *replay, SimTime until)
                       : run_scenario(&replay->options, &replay->result, &error);
     if (error != NULL) {
         command_complain("replay", "%s", error->message);
-        g_error_free(error);
         return status;
     }
     if (replay->result.print_error != 0) {

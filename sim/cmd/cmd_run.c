@@ -47,7 +47,7 @@ cmd_run(int argc, char **argv)
     g_auto(CommandOptions) given = {0};
     RunOptions options;
     static RunResult result;
-    GError *error = NULL;
+    g_autoptr(GError) error = NULL;
     char *operands[1];
     gboolean verbose = FALSE;
     const GOptionEntry entries[] = {
@@ -84,7 +84,6 @@ cmd_run(int argc, char **argv)
     status = run_scenario(&options, &result, &error);
     if (error != NULL) {
         fprintf(stderr, "seedbed run: %s\n", error->message);
-        g_error_free(error);
         return status;
     }
     if (!given.quiet) {

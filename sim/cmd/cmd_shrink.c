@@ -73,7 +73,7 @@ cmd_shrink(int argc, char **argv)
     ShrinkOptions options = {0};
     uint64_t jobs = 0;
     Shown last = {.terminal = isatty(STDERR_FILENO), .faults = UINT_MAX};
-    GError *error = NULL;
+    g_autoptr(GError) error = NULL;
     char *operands[1];
     int status;
 
@@ -113,7 +113,6 @@ cmd_shrink(int argc, char **argv)
     }
     if (error != NULL) {
         command_complain("shrink", "%s", error->message);
-        g_error_free(error);
         return status;
     }
     if (!quiet) {

@@ -100,7 +100,7 @@ cmd_sweep_run(SweepGiven *given, const char *scenario, SweepOptions options)
     g_autofree char *out = NULL;
     g_autoptr(GArray) variants = NULL;
     RunOptions run;
-    GError *error = NULL;
+    g_autoptr(GError) error = NULL;
     int status = RUN_BAD_ARGUMENTS;
 
     verb = given->output.verb;
@@ -153,7 +153,6 @@ cmd_sweep_run(SweepGiven *given, const char *scenario, SweepOptions options)
     g_clear_pointer(&first, scenario_free);
     if (error != NULL) {
         command_complain(verb, "%s", error->message);
-        g_error_free(error);
     }
     return status;
 }
@@ -362,7 +361,7 @@ sweep(const SweepGiven *given, const SweepOptions *judged)
     const MutantCounts *mutations = mutant_count(false);
     SweepProgressView view;
     SweepOutcome outcome;
-    GError *error = NULL;
+    g_autoptr(GError) error = NULL;
     int status;
 
     if (!given->shared.quiet) {
@@ -406,7 +405,6 @@ sweep(const SweepGiven *given, const SweepOptions *judged)
         }
     }
     command_complain(verb, "%s", error->message);
-    g_error_free(error);
     return status;
 }
 

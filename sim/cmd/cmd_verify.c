@@ -253,7 +253,7 @@ static int
 run_cell(const Verify *work, VerifyCell *cell, const char *out)
 {
     g_autoptr(GPtrArray) words = arguments(work, cell, out);
-    GError *error = NULL;
+    g_autoptr(GError) error = NULL;
     g_auto(GStrv) variables =
         surroundings_environment(cell->surroundings, cell->fill, &error);
     g_autofree char *json = NULL;
@@ -273,12 +273,10 @@ run_cell(const Verify *work, VerifyCell *cell, const char *out)
         !g_spawn_sync(NULL, (char **)words->pdata, variables, G_SPAWN_DEFAULT,
                       NULL, NULL, &json, &complaint, &status, &error)) {
         command_complain("verify", "%s", error->message);
-        g_error_free(error);
         return RUN_INTERNAL;
     }
     if (!pinned_file_check(&error)) {
         command_complain("verify", "%s", error->message);
-        g_error_free(error);
         return RUN_BAD_ARGUMENTS;
     }
     status = WIFEXITED(status) ? WEXITSTATUS(status) : RUN_INTERNAL;
@@ -419,7 +417,7 @@ static int
 find_difference(Verify *work)
 {
     char *scratch = NULL;
-    GError *error = NULL;
+    g_autoptr(GError) error = NULL;
     bool different = false;
     int status = 0;
 
@@ -434,7 +432,6 @@ find_difference(Verify *work)
         scratch = scratch_new(&error);
         if (scratch == NULL) {
             command_complain("verify", "%s", error->message);
-            g_error_free(error);
             return RUN_INTERNAL;
         }
     }
@@ -457,7 +454,7 @@ compare_again(Verify *work, const char *folder, bool *different)
 {
     VerifyCell cells[2] = {work->cells[0], work->cells[work->odd]};
     RunFolder *sides[2] = {NULL, NULL};
-    GError *error = NULL;
+    g_autoptr(GError) error = NULL;
     int status = 0;
 
     for (unsigned i = 0; i < 2 && status == 0; i++) {
@@ -491,7 +488,6 @@ compare_again(Verify *work, const char *folder, bool *different)
     }
     if (error != NULL) {
         command_complain("verify", "%s", error->message);
-        g_error_free(error);
     }
     run_folder_free(sides[0]);
     run_folder_free(sides[1]);

@@ -63,7 +63,7 @@ cmd_why(int argc, char **argv)
     static OddsResult result;
     OddsOptions options = {0};
     uint64_t job_count = 0, point_count = 0, future_count = 0, last = 0;
-    GError *error = NULL;
+    g_autoptr(GError) error = NULL;
     char *operands[1];
     int status;
 
@@ -100,7 +100,6 @@ cmd_why(int argc, char **argv)
     }
     if (error != NULL) {
         command_complain("why", "%s", error->message);
-        g_error_free(error);
         return status;
     }
     if (json) {

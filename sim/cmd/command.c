@@ -127,7 +127,7 @@ command_parse(int *argc, char ***argv, const char *synopsis,
     g_autoptr(GOptionContext) context = g_option_context_new(synopsis);
     g_autofree char *summary = g_strdup_printf("Example:\n  %s", example);
     g_autofree char *program = g_strdup_printf("seedbed %s", verb);
-    GError *error = NULL;
+    g_autoptr(GError) error = NULL;
     char *file = NULL;
     g_autofree char *plan = NULL;
     bool has_p = false;
@@ -168,7 +168,6 @@ command_parse(int *argc, char ***argv, const char *synopsis,
     split_numbers(argc, argv);
     if (!g_option_context_parse(context, argc, argv, &error)) {
         refuse_option(verb, context, error);
-        g_error_free(error);
         return false;
     }
     heed_quiet(shared);

@@ -470,8 +470,6 @@ part_free(void *data)
     g_array_free(part->from, TRUE);
     g_array_free(part->revised, TRUE);
     g_array_free(part->operations, TRUE);
-    if (part->makers != NULL) {
-        g_hash_table_unref(part->makers);
-    }
+    g_clear_pointer(&part->makers, g_hash_table_unref);
     g_free(part);
 }

@@ -384,7 +384,7 @@ find_pictures(ReportData *data, const char *folder)
 {
     static const char *const series[] = {"latency.svg", "rate.svg",
                                          "roles.svg"};
-    GDir *dir = g_dir_open(folder, 0, NULL);
+    g_autoptr(GDir) dir = g_dir_open(folder, 0, NULL);
     const char *name;
 
     while (dir != NULL && (name = g_dir_read_name(dir)) != NULL) {
@@ -397,9 +397,6 @@ find_pictures(ReportData *data, const char *folder)
         if (!known && g_str_has_suffix(name, ".svg")) {
             g_ptr_array_add(data->pictures, g_strdup(name));
         }
-    }
-    if (dir != NULL) {
-        g_dir_close(dir);
     }
     g_ptr_array_sort(data->pictures, compare_texts);
     /* For Linux programs, the timeline says more than roles.svg. */

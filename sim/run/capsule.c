@@ -190,7 +190,7 @@ write_crash(const char *folder, RunResult *result, GError **error)
 static void
 remove_partial(const char *folder)
 {
-    GDir *entries = g_dir_open(folder, 0, NULL);
+    g_autoptr(GDir) entries = g_dir_open(folder, 0, NULL);
     const char *name;
 
     while (entries != NULL && (name = g_dir_read_name(entries)) != NULL) {
@@ -199,9 +199,6 @@ remove_partial(const char *folder)
 
             (void)g_unlink(path);
         }
-    }
-    if (entries != NULL) {
-        g_dir_close(entries);
     }
 }
 

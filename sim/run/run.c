@@ -142,12 +142,8 @@ out:
         name_files(*error, dir, folder);
     }
     whole_dir_free(dir);
-    if (drawn != NULL) {
-        plan_free(drawn);
-    }
-    if (loaded != NULL) {
-        scenario_free(loaded);
-    }
+    plan_free(drawn);
+    scenario_free(loaded);
     return status;
 }
 

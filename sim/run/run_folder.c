@@ -604,8 +604,6 @@ run_folder_free(RunFolder *folder)
     g_free(folder->program);
     g_strfreev(folder->host_changes);
     stored_code_clear(&folder->code);
-    if (folder->checkpoints != NULL) {
-        g_array_unref(folder->checkpoints);
-    }
+    g_clear_pointer(&folder->checkpoints, g_array_unref);
     g_free(folder);
 }

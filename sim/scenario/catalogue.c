@@ -170,7 +170,7 @@ static void
 add_folder(GArray *entries, const char *top, const char *below)
 {
     g_autofree char *path = g_build_filename(top, below, NULL);
-    GDir *dir = g_dir_open(path, 0, NULL);
+    g_autoptr(GDir) dir = g_dir_open(path, 0, NULL);
     const char *file;
 
     while (dir != NULL && (file = g_dir_read_name(dir)) != NULL) {
@@ -192,9 +192,6 @@ add_folder(GArray *entries, const char *top, const char *below)
         } else {
             g_array_append_val(entries, entry);
         }
-    }
-    if (dir != NULL) {
-        g_dir_close(dir);
     }
 }
 

@@ -84,9 +84,7 @@ bugs_measure(const BugsMeasureOptions *options, GError **error)
     if (measure.file >= 0) {
         (void)close(measure.file);
     }
-    if (measure.tries != NULL) {
-        g_array_unref(measure.tries);
-    }
+    g_clear_pointer(&measure.tries, g_array_unref);
     g_strfreev(measure.paths);
     g_free(measure.hashes);
     g_free(measure.have);

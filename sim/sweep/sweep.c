@@ -640,7 +640,5 @@ clear(Sweep *sweep)
     if (sweep->work.files != NULL) {
         g_string_free(sweep->work.files, TRUE);
     }
-    if (sweep->work.plan != NULL) {
-        plan_free(sweep->work.plan);
-    }
+    plan_free(sweep->work.plan);
 }

@@ -68,9 +68,7 @@ sweep_vary(char **options, bool both, GError **error)
     }
     for (unsigned i = 0; i < given; i++) {
         g_free(axes[i].path);
-        if (axes[i].values != NULL) {
-            g_ptr_array_unref(axes[i].values);
-        }
+        g_clear_pointer(&axes[i].values, g_ptr_array_unref);
     }
     return variants;
 }

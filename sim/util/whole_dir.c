@@ -230,7 +230,7 @@ clean(const char *path)
 {
     g_autofree char *parent = g_path_get_dirname(path);
     g_autofree char *base = g_path_get_basename(path);
-    GDir *entries = g_dir_open(parent, 0, NULL);
+    g_autoptr(GDir) entries = g_dir_open(parent, 0, NULL);
     const char *entry;
 
     while (entries != NULL && (entry = g_dir_read_name(entries)) != NULL) {
@@ -250,9 +250,6 @@ clean(const char *path)
             remove_tree(whole);
         }
         close(lock);
-    }
-    if (entries != NULL) {
-        g_dir_close(entries);
     }
 }
 
@@ -300,16 +297,14 @@ lock_dir(const char *path)
 static bool
 worked_in(const WholeDir *dir)
 {
-    GDir *entries = dir->made != NULL ? g_dir_open(dir->path, 0, NULL) : NULL;
+    g_autoptr(GDir) entries =
+        dir->made != NULL ? g_dir_open(dir->path, 0, NULL) : NULL;
     const char *entry;
     bool found = false;
 
     while (entries != NULL && !found &&
            (entry = g_dir_read_name(entries)) != NULL) {
         found = !dir->made(entry);
-    }
-    if (entries != NULL) {
-        g_dir_close(entries);
     }
     return found;
 }

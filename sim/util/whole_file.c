@@ -185,7 +185,7 @@ void
 whole_file_bury(const char *folder, pid_t process)
 {
     g_autofree char *ending = g_strdup_printf(PARTIAL, (long)process);
-    GDir *entries = g_dir_open(folder, 0, NULL);
+    g_autoptr(GDir) entries = g_dir_open(folder, 0, NULL);
     const char *name;
 
     while (entries != NULL && (name = g_dir_read_name(entries)) != NULL) {
@@ -194,8 +194,5 @@ whole_file_bury(const char *folder, pid_t process)
 
             (void)unlink(path);
         }
-    }
-    if (entries != NULL) {
-        g_dir_close(entries);
     }
 }

@@ -96,7 +96,8 @@ results_criteria(Results *results, GError **error)
               "  ORDER BY rowid"
             : "SELECT *, NULL FROM criteria ORDER BY rowid",
         error);
-    GArray *criteria = g_array_new(FALSE, FALSE, sizeof(ResultsCriterion));
+    g_autoptr(GArray) criteria =
+        g_array_new(FALSE, FALSE, sizeof(ResultsCriterion));
 
     g_array_set_clear_func(criteria, clear_criterion);
     while (list != NULL && sqlite3_step(list) == SQLITE_ROW) {
@@ -109,11 +110,8 @@ results_criteria(Results *results, GError **error)
 
         g_array_append_val(criteria, criterion);
     }
-    if (!results_end(results, list, error)) {
-        g_array_unref(criteria);
-        return NULL;
-    }
-    return criteria;
+    return results_end(results, list, error) ? g_steal_pointer(&criteria)
+                                             : NULL;
 }
 
 /* If a scenario asks for linearizability, each run that lacks it is unknown.
@@ -150,7 +148,7 @@ results_idle(Results *results, GError **error)
             ? "SELECT text, runs FROM idle ORDER BY runs DESC, text"
             : "SELECT 1 WHERE 0",
         error);
-    GArray *all = g_array_new(FALSE, FALSE, sizeof(ResultsIdle));
+    g_autoptr(GArray) all = g_array_new(FALSE, FALSE, sizeof(ResultsIdle));
 
     g_array_set_clear_func(all, clear_idle);
     while (list != NULL && sqlite3_step(list) == SQLITE_ROW) {
@@ -159,11 +157,7 @@ results_idle(Results *results, GError **error)
 
         g_array_append_val(all, idle);
     }
-    if (!results_end(results, list, error)) {
-        g_array_unref(all);
-        return NULL;
-    }
-    return all;
+    return results_end(results, list, error) ? g_steal_pointer(&all) : NULL;
 }
 
 static void

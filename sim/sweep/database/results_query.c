@@ -139,7 +139,8 @@ clear_group(void *data)
 static GArray *
 count_reasons(Results *results, const char *query, GError **error)
 {
-    GArray *unknowns = g_array_new(FALSE, FALSE, sizeof(ResultsUnknown));
+    g_autoptr(GArray) unknowns =
+        g_array_new(FALSE, FALSE, sizeof(ResultsUnknown));
     g_autoptr(GHashTable) places =
         g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     sqlite3_stmt *list = results_prepare(results, query, error);
@@ -162,11 +163,8 @@ count_reasons(Results *results, const char *query, GError **error)
         }
         g_array_index(unknowns, ResultsUnknown, place - 1).count++;
     }
-    if (!results_end(results, list, error)) {
-        g_array_unref(unknowns);
-        return NULL;
-    }
-    return unknowns;
+    return results_end(results, list, error) ? g_steal_pointer(&unknowns)
+                                             : NULL;
 }
 
 GArray *

@@ -101,7 +101,8 @@ sweep_compare_variants(Results *results, GError **error)
             ? "metric_steady_throughput_milli_per_s"
             : "NULL",
         outage, overloaded, means);
-    GArray *list = g_array_new(FALSE, TRUE, sizeof(SweepCompareVariant));
+    g_autoptr(GArray) list =
+        g_array_new(FALSE, TRUE, sizeof(SweepCompareVariant));
     sqlite3_stmt *rows = results_prepare(results, text, error);
 
     while (rows != NULL && sqlite3_step(rows) == SQLITE_ROW) {
@@ -123,11 +124,7 @@ sweep_compare_variants(Results *results, GError **error)
         }
         g_array_append_val(list, item);
     }
-    if (!results_end(results, rows, error)) {
-        g_array_unref(list);
-        return NULL;
-    }
-    return list;
+    return results_end(results, rows, error) ? g_steal_pointer(&list) : NULL;
 }
 
 static double
@@ -301,7 +298,7 @@ select_metric(Results *results, GString *text, const char *column)
 static GPtrArray *
 metric_columns(Results *results, GError **error)
 {
-    GPtrArray *columns = g_ptr_array_new_with_free_func(g_free);
+    g_autoptr(GPtrArray) columns = g_ptr_array_new_with_free_func(g_free);
     sqlite3_stmt *list =
         results_prepare(results,
                         "SELECT name FROM pragma_table_info('runs')"
@@ -312,11 +309,7 @@ metric_columns(Results *results, GError **error)
     while (list != NULL && sqlite3_step(list) == SQLITE_ROW) {
         g_ptr_array_add(columns, g_strdup(results_column(list, 0)));
     }
-    if (!results_end(results, list, error)) {
-        g_ptr_array_unref(columns);
-        return NULL;
-    }
-    return columns;
+    return results_end(results, list, error) ? g_steal_pointer(&columns) : NULL;
 }
 
 static gint

@@ -266,9 +266,7 @@ sweep_summary_since_free(SweepSince *since)
     if (since == NULL) {
         return;
     }
-    if (since->groups != NULL) {
-        g_array_unref(since->groups);
-    }
+    g_clear_pointer(&since->groups, g_array_unref);
     conditions_free(since->conditions);
     g_free(since->path);
     g_free(since);
@@ -386,25 +384,13 @@ sweep_summary_free(SweepSummary *summary)
     if (summary == NULL) {
         return;
     }
-    if (summary->groups != NULL) {
-        g_array_unref(summary->groups);
-    }
-    if (summary->unknowns != NULL) {
-        g_array_unref(summary->unknowns);
-    }
-    if (summary->variants != NULL) {
-        g_array_unref(summary->variants);
-    }
-    if (summary->criteria != NULL) {
-        g_array_unref(summary->criteria);
-    }
-    if (summary->idle != NULL) {
-        g_array_unref(summary->idle);
-    }
+    g_clear_pointer(&summary->groups, g_array_unref);
+    g_clear_pointer(&summary->unknowns, g_array_unref);
+    g_clear_pointer(&summary->variants, g_array_unref);
+    g_clear_pointer(&summary->criteria, g_array_unref);
+    g_clear_pointer(&summary->idle, g_array_unref);
     for (unsigned i = 0; i < G_N_ELEMENTS(summary->reached); i++) {
-        if (summary->reached[i] != NULL) {
-            g_array_unref(summary->reached[i]);
-        }
+        g_clear_pointer(&summary->reached[i], g_array_unref);
     }
     g_clear_pointer(&summary->properties, g_array_unref);
     g_clear_pointer(&summary->answer, g_array_unref);

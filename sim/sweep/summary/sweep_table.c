@@ -420,7 +420,8 @@ GArray *
 sweep_table_values(const SweepTable *table, const SweepTableMetric *metric,
                    unsigned variant, GError **error)
 {
-    GArray *values = g_array_new(FALSE, FALSE, sizeof(SweepTableValue));
+    g_autoptr(GArray) values =
+        g_array_new(FALSE, FALSE, sizeof(SweepTableValue));
     g_autofree char *text = sweep_wait_sql(
         table->results, "runs",
         "SELECT seed, (%s) * 1.0 AS value, %s AS never, %s, %s, %s FROM runs"
@@ -434,7 +435,6 @@ sweep_table_values(const SweepTable *table, const SweepTableMetric *metric,
     sqlite3_stmt *list = results_prepare(table->results, text, error);
 
     if (list == NULL) {
-        g_array_unref(values);
         return NULL;
     }
     sqlite3_bind_int64(list, 1, variant);
@@ -449,11 +449,8 @@ sweep_table_values(const SweepTable *table, const SweepTableMetric *metric,
 
         g_array_append_val(values, value);
     }
-    if (!results_end(table->results, list, error)) {
-        g_array_unref(values);
-        return NULL;
-    }
-    return values;
+    return results_end(table->results, list, error) ? g_steal_pointer(&values)
+                                                    : NULL;
 }
 
 SweepTable *
