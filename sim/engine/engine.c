@@ -21,6 +21,7 @@
 #include "sim/scenario/selector.h"
 #include "sim/scenario/shared_start.h"
 #include "sim/util/pinned_file.h"
+#include "sim/util/pool.h"
 #include "sim/util/streams.h"
 
 /* Events between two looks at the real clock. */
@@ -460,7 +461,7 @@ add_workers(Engine *engine)
     unsigned wanted = in_pieces ? 1 : MAX(config->workers, 1), count = wanted;
 
     if (!config->all_workers && count > 1) {
-        count = MIN(count, workers_cores());
+        count = MIN(count, pool_cores());
     }
     /* Workers are pinned only for processes, which share their core. The
      * scheduler places threads better. */

@@ -156,16 +156,6 @@ workers_count(const Workers *workers)
     return workers->count;
 }
 
-unsigned
-workers_cores(void)
-{
-    cpu_set_t allowed;
-
-    return sched_getaffinity(0, sizeof(allowed), &allowed) == 0
-               ? (unsigned)CPU_COUNT(&allowed)
-               : g_get_num_processors();
-}
-
 int
 workers_cpu(const Workers *workers, unsigned number)
 {

@@ -24,8 +24,6 @@ int workers_cpu(const Workers *workers, unsigned number);
  * pinned. Workers with numbers below it have different cores. */
 unsigned workers_cpu_count(const Workers *workers);
 unsigned workers_count(const Workers *workers);
-/* Returns the number of cores on which this thread may run. */
-unsigned workers_cores(void);
 /* Calls @function on each worker whose bit is set in @chosen. */
 void workers_run(Workers *workers, WorkersFunction function, void *user,
                  uint64_t chosen);

@@ -18,7 +18,6 @@
 #include <unistd.h>
 
 #include "nodes/hash.h"
-#include "sim/engine/workers.h"
 #include "sim/linux_run/run_branch.h"
 #include "sim/linux_util/process_tree.h"
 #include "sim/run/run_files.h"
@@ -26,6 +25,7 @@
 #include "sim/scenario/scenario_text.h"
 #include "sim/scenario/scenario_value.h"
 #include "sim/scenario/shared_start.h"
+#include "sim/util/pool.h"
 #include "sim/util/real_clock.h"
 
 #define SLOTS_MAX 256u
@@ -435,7 +435,7 @@ static RunSnapshots *
 make(const Scenario *scenario, const RunOptions *options, unsigned jobs,
      unsigned variants)
 {
-    unsigned count = MIN((jobs ?: workers_cores()) * variants, SLOTS_MAX);
+    unsigned count = MIN((jobs ?: pool_cores()) * variants, SLOTS_MAX);
     uint64_t bytes_max = 0;
     RunSnapshots *snapshots;
 

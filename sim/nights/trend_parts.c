@@ -12,20 +12,14 @@ static bool note_merged(Results *results, const MergePart *whole,
                         GError **error);
 static bool are_siblings(const MergePart *one, const MergePart *other);
 
-bool
-trend_is_merge(const MergePart *part)
-{
-    return merge_part_value(part, "shards")[0] != '\0';
-}
-
 gint
 trend_by_size(gconstpointer left, gconstpointer right)
 {
     const MergePart *one = *(MergePart *const *)left;
     const MergePart *other = *(MergePart *const *)right;
 
-    if (!trend_is_merge(one) || !trend_is_merge(other)) {
-        return trend_is_merge(other) - trend_is_merge(one);
+    if (!merge_part_is_merge(one) || !merge_part_is_merge(other)) {
+        return merge_part_is_merge(other) - merge_part_is_merge(one);
     }
     return (other->runs > one->runs) - (other->runs < one->runs);
 }
@@ -68,7 +62,7 @@ trend_hide_merged(Results *results, const GPtrArray *parts, unsigned at,
 static bool
 may_contain(const MergePart *whole, const MergePart *part)
 {
-    return trend_is_merge(whole) &&
+    return merge_part_is_merge(whole) &&
            (!part->is_test ||
             g_str_equal(merge_part_value(whole, "finished"), "yes")) &&
            merge_part_fits(part, whole, NULL) &&
@@ -156,7 +150,7 @@ trend_check_parts(TrendNight *night, const GPtrArray *parts, unsigned at,
     g_autoptr(GHashTable) shards = g_hash_table_new(NULL, NULL);
     bool mixed = strstr(part->build, MERGE_PART_BUILDS) != NULL;
 
-    if (!trend_is_merge(part) && part->options.shards > 1) {
+    if (!merge_part_is_merge(part) && part->options.shards > 1) {
         for (unsigned i = 0; i < parts->len; i++) {
             const MergePart *other = parts->pdata[i];
 

@@ -27,8 +27,6 @@ void trend_judge_idle(Trend *trend, TrendScenario *scenario, unsigned night);
 /* Adds the alerts of @scenario to all nights. */
 void trend_judge_alerts(Trend *trend, const TrendScenario *scenario);
 
-/* Returns true if @part is the result of `seedbed merge`. */
-bool trend_is_merge(const MergePart *part);
 /* Sorts an array of MergePart: merges come first, and the largest of them
  * leads. The next two functions need @parts in this order. */
 gint trend_by_size(gconstpointer left, gconstpointer right);

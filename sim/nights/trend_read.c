@@ -310,18 +310,18 @@ read_troubles(const Reading *reading, GError **error)
                       g_strconcat(part->options.command, " --resume", NULL),
                       "%s: the sweep is unfinished after %" PRIu64 " run%s",
                       name, part->runs, part->runs == 1 ? "" : "s");
-    } else if (trend_is_merge(part) &&
+    } else if (merge_part_is_merge(part) &&
                strcmp(merge_part_value(part, "finished"), "yes") != 0) {
         trend_trouble(night, NULL, "%s: the merge lacks a part or some seeds",
                       name);
     } else if (part->runs == 0) {
         trend_trouble(night, NULL, "%s: the sweep ran no seed", name);
     } else if (results_unjudged(criteria) != NULL &&
-               (part->own_shards <= 1 || trend_is_merge(part))) {
+               (part->own_shards <= 1 || merge_part_is_merge(part))) {
         trend_trouble(night, NULL, "%s: no run judged %s", name,
                       results_unjudged(criteria)->text);
     } else if (doubt != NULL &&
-               (part->own_shards <= 1 || trend_is_merge(part))) {
+               (part->own_shards <= 1 || merge_part_is_merge(part))) {
         trend_trouble(night, NULL, "%s: %s", name, doubt);
     }
     for (unsigned i = 0; i < RATES_COUNT; i++) {

@@ -42,7 +42,6 @@ static bool has_columns(const char *path, const char *text, const char *columns,
                         GError **error);
 static bool is_whole(const char *path, bool ends, GError **error);
 static bool read_roles(const char *folder, Contents *contents, GError **error);
-static bool draw_all(const char *folder, GPtrArray *files, GError **error);
 static bool draw_chart(const char *folder, const Contents *contents,
                        unsigned first, GPtrArray *files, GError **error);
 static bool draw(const char *folder, const char *picture, const char *format,
@@ -50,15 +49,9 @@ static bool draw(const char *folder, const char *picture, const char *format,
 static char *seconds_text(uint64_t ns);
 
 bool
-plot_run(const char *folder, GPtrArray *files, GError **error)
-{
-    return draw_all(folder, files, error);
-}
-
-bool
 plot_svg(const char *folder, GError **error)
 {
-    return draw_all(folder, NULL, error);
+    return plot_run(folder, NULL, error);
 }
 
 /* Returns false if @picture would be empty. Without roles, the picture of roles
@@ -71,9 +64,9 @@ is_useful(const char *picture, const Contents *contents)
                : contents->operations > 0;
 }
 
-/* Does the work of plot_run(), or that of plot_svg() if @files is NULL. */
-static bool
-draw_all(const char *folder, GPtrArray *files, GError **error)
+/* If @files is NULL, it does the work of plot_svg(). */
+bool
+plot_run(const char *folder, GPtrArray *files, GError **error)
 {
     unsigned format_count = files != NULL ? G_N_ELEMENTS(formats) : 1;
     Contents contents = {0};

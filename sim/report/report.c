@@ -50,7 +50,6 @@ static char *kinds_of(const ReportData *data, const char *package);
 static void put_diagram(GString *out, const ReportData *data);
 static void put_pictures(GString *out, const ReportData *data,
                          const char *folder, const char *missing);
-static bool is_picture(const ReportData *data, const char *name);
 static void put_facts(GString *out, const ReportData *data);
 static void put_fact(GString *out, const char *name, const char *text);
 static void put_details(GString *out, const char *class, const char *name,
@@ -480,7 +479,8 @@ is_named(const ReportData *data, NodeId host)
 static void
 put_history(GString *out, const ReportData *data, const char *folder)
 {
-    if (is_picture(data, HISTORY_PICTURE)) {
+    if (g_ptr_array_find_with_equal_func(data->pictures, HISTORY_PICTURE,
+                                         g_str_equal, NULL)) {
         g_string_append(out, "<section class=\"long\"><h2>Operations that "
                              "cannot be ordered</h2>\n");
         report_picture(out, folder, HISTORY_PICTURE);
@@ -661,17 +661,6 @@ put_pictures(GString *out, const ReportData *data, const char *folder,
         }
     }
     g_string_append(out, "</section>\n");
-}
-
-static bool
-is_picture(const ReportData *data, const char *name)
-{
-    for (unsigned i = 0; i < data->pictures->len; i++) {
-        if (strcmp(data->pictures->pdata[i], name) == 0) {
-            return true;
-        }
-    }
-    return false;
 }
 
 void

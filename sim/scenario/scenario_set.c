@@ -8,12 +8,11 @@
 /* A time of netem, whose unit may follow a blank. */
 #define TIME "\\+? ?[0-9.]+(?: ?[^ 0-9]{1,3})?"
 
-static const char *const words[] = {"delay",   "loss",        "duplicate",
-                                    "corrupt", "reorder",     "rate",
-                                    "limit",   "limit-bytes", "mtu"};
+static const char *const words[] = {
+    "delay", "loss",  "duplicate",   "corrupt", "reorder",
+    "rate",  "limit", "limit-bytes", "mtu",     NULL};
 
 static bool is_bare_file(const char *key, const char *value);
-static bool is_word(const char *text);
 static bool holds_words(const char *path);
 static bool set_word(YamlTree *tree, const char *path, const char *word,
                      const char *value, GError **error);
@@ -56,7 +55,7 @@ scenario_set(YamlTree *tree, const char *option, GError **error)
         yaml_tree_quote(quoted, equals + 1);
         return yaml_tree_set(tree, quoted->str, key_words, error);
     }
-    if (dot == NULL || !is_word(dot + 1)) {
+    if (dot == NULL || !g_strv_contains(words, dot + 1)) {
         return yaml_tree_set(tree, option, key_words, error);
     }
     *dot = '\0';
@@ -108,17 +107,6 @@ is_bare_file(const char *key, const char *value)
 }
 
 static bool
-is_word(const char *text)
-{
-    for (unsigned i = 0; i < G_N_ELEMENTS(words); i++) {
-        if (strcmp(words[i], text) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static bool
 holds_words(const char *path)
 {
     return strcmp(path, "network.links") == 0 ||
@@ -166,7 +154,7 @@ replaced(const char *text, const char *word, const char *value)
     bool drop = false;
 
     for (char **part = parts; *part != NULL; part++) {
-        if (is_word(*part)) {
+        if (g_strv_contains(words, *part)) {
             drop = strcmp(*part, word) == 0;
         }
         if ((*part)[0] != '\0') {

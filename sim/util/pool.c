@@ -49,7 +49,6 @@ static bool read_some(Job *job);
 static void finish(Pool *pool, unsigned slot, PoolAnswer *answer);
 static void remove_slot(Pool *pool, unsigned slot);
 static uint64_t time_ns(const struct timeval *time);
-static unsigned own_cores(void);
 
 void
 pool_start(Pool *pool, uint64_t id, PoolWork work, void *data)
@@ -238,22 +237,12 @@ time_ns(const struct timeval *time)
            (uint64_t)time->tv_usec * NS_PER_US;
 }
 
-static unsigned
-own_cores(void)
-{
-    cpu_set_t cores;
-
-    return sched_getaffinity(0, sizeof(cores), &cores) == 0
-               ? (unsigned)CPU_COUNT(&cores)
-               : 1;
-}
-
 Pool *
 pool_new(unsigned jobs)
 {
     Pool *pool = g_new0(Pool, 1);
 
-    pool->slot_count = jobs > 0 ? jobs : own_cores();
+    pool->slot_count = jobs > 0 ? jobs : pool_cores();
     pool->slots = g_new0(Job, pool->slot_count);
     pool->made = real_clock_now();
     return pool;
@@ -270,4 +259,14 @@ pool_free(Pool *pool)
     }
     g_free(pool->slots);
     g_free(pool);
+}
+
+unsigned
+pool_cores(void)
+{
+    cpu_set_t allowed;
+
+    return sched_getaffinity(0, sizeof(allowed), &allowed) == 0
+               ? (unsigned)CPU_COUNT(&allowed)
+               : g_get_num_processors();
 }

@@ -24,6 +24,8 @@ typedef struct PoolAnswer {
     uint64_t wall_ns;  /* from start to end */
 } PoolAnswer;
 
+/* Returns the number of cores on which this thread may run. */
+unsigned pool_cores(void);
 /* Runs at most @jobs at the same time; 0: one for each core that this process
  * may use. */
 Pool *pool_new(unsigned jobs);

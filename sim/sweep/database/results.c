@@ -175,7 +175,6 @@ prepare_insert(Results *results, GError **error)
             count++;
         }
     }
-    results->first_metric = count + 1;
     g_hash_table_remove_all(results->columns);
     columns = results_prepare(
         results,
@@ -193,7 +192,6 @@ prepare_insert(Results *results, GError **error)
     if (!results_end(results, columns, error)) {
         return false;
     }
-    results->parameter_count = count;
     g_string_append(text, ") VALUES (?");
     while (--count > 0) {
         g_string_append(text, ",?");

@@ -17,10 +17,8 @@ struct Results {
     /* for the rows of this transaction, by kind and number */
     ResultsReached
         reached[2][MAX((unsigned)SOMETIMES_COUNT, (unsigned)BUGGIFY_COUNT)];
-    GHashTable *states;       /* how often this process wrote each state */
-    GHashTable *columns;      /* of a metric: name -> parameter of insert */
-    unsigned first_metric;    /* parameter of the first metric */
-    unsigned parameter_count; /* of insert */
+    GHashTable *states;  /* how often this process wrote each state */
+    GHashTable *columns; /* of a metric: name -> parameter of insert */
     bool in_transaction, on_network;
 };
 

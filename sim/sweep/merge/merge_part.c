@@ -373,3 +373,9 @@ merge_part_free(void *data)
     g_free(part->folder);
     g_free(part);
 }
+
+bool
+merge_part_is_merge(const MergePart *part)
+{
+    return merge_part_value(part, "shards")[0] != '\0';
+}

@@ -51,6 +51,8 @@ typedef struct MergePart {
 MergePart *merge_part_new(const char *folder, bool check, GError **error);
 /* Opens the database of @part. On an error, returns NULL and sets @error. */
 Results *merge_part_open(const MergePart *part, GError **error);
+/* Returns true if @part is the result of `seedbed merge`. */
+bool merge_part_is_merge(const MergePart *part);
 /* Returns a value of the table `sweep`, or "" if it is missing. Borrowed. */
 const char *merge_part_value(const MergePart *part, const char *name);
 /* Returns true if a seed means the same run in both parts, apart from their

@@ -16,7 +16,6 @@
 #include "sim/util/whole_file.h"
 
 static bool load(SweepReport *report, const char *folder, GError **error);
-static bool is_merge(const MergePart *part);
 static bool lacks_runs(const MergePart *part);
 static bool mixes_builds(const MergePart *part);
 static bool put_page(const SweepReport *report, GError **error);
@@ -68,17 +67,11 @@ load(SweepReport *report, const char *folder, GError **error)
 }
 
 static bool
-is_merge(const MergePart *part)
-{
-    return merge_part_value(part, "shards")[0] != '\0';
-}
-
-static bool
 lacks_runs(const MergePart *part)
 {
     return !part->finished ||
            merge_part_value(part, MERGE_LEFT_OUT)[0] != '\0' ||
-           (is_merge(part) &&
+           (merge_part_is_merge(part) &&
             strcmp(merge_part_value(part, "finished"), "yes") != 0);
 }
 
@@ -179,11 +172,11 @@ put_warnings(const SweepReport *report)
     }
     if (lacks_runs(part)) {
         warn(out, "%s This page has only the runs so far.",
-             is_merge(part)
+             merge_part_is_merge(part)
                  ? "The merge is incomplete: it lacks a part or some seeds."
                  : "The sweep is unfinished: it was stopped, or still runs.");
     }
-    if (part->own_shards > 1 && !is_merge(part) &&
+    if (part->own_shards > 1 && !merge_part_is_merge(part) &&
         strcmp(merge_part_value(part, "finished"), "yes") != 0) {
         warn(out,
              "The seeds were divided into %u shards, and this folder may not "

@@ -11,6 +11,7 @@
 #include "sim/engine/pace.h"
 #include "sim/engine/workers.h"
 #include "sim/trace/digest_fields.h"
+#include "sim/util/pool.h"
 
 typedef struct Seen {
     Digest digest;
@@ -207,7 +208,7 @@ START_TEST(a_run_may_change_between_one_worker_and_two)
     engine_free(engine);
     run(scenario, plan, 1, 1, 0, 0, &direct);
     run(scenario, plan, 1, 2, 0, 0, &windows);
-    ck_assert_uint_eq(started, workers_cores() > 1);
+    ck_assert_uint_eq(started, pool_cores() > 1);
     ck_assert_uint_eq(digest_value(&mixed.digest).low, direct.value.low);
     ck_assert_uint_eq(windows.value.low, direct.value.low);
     digest_clear(&mixed.digest);
