@@ -206,9 +206,13 @@ add_scenarios(Table *table, bool with_self_tests)
     for (unsigned i = 0; i < entries->len; i++) {
         const CatalogueEntry *entry =
             &g_array_index(entries, CatalogueEntry, i);
-        GError *error = NULL;
+        g_autoptr(GError) error = NULL;
         Scenario *scenario = scenario_load(entry->path, NULL, 0, 1, &error);
 
+        if (scenario == NULL &&
+            g_str_has_suffix(error->message, SCENARIO_NEEDS_LINUX)) {
+            continue;
+        }
         if (!with_self_tests && scenario != NULL &&
             catalogue_is_self_test(entry->name, scenario->title ?: "")) {
             scenario_free(scenario);
@@ -222,7 +226,6 @@ add_scenarios(Table *table, bool with_self_tests)
                                                  : "",
                        entry->path, NULL);
         scenario_free(scenario);
-        g_clear_error(&error);
     }
     g_array_unref(entries);
 }

@@ -52,6 +52,10 @@ expect 1 "$seedbed" sweep fails.yaml --seeds 1..2 --jobs 1 --quiet --out sweep
 expect 0 "$seedbed" report sweep
 expect 1 "$seedbed" retest sweep --jobs 1
 expect 0 "$seedbed" list scenarios
+says raft-chaos
+if grep 'needs a build' stdout; then
+    fail 'list scenarios: found a refusal in place of a title'
+fi
 expect 1 "$seedbed" replay run.tar.gz
 refuses replay run --exec 1 -- true
 expect 1 "$seedbed" run fails.yaml --out finding
