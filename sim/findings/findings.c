@@ -68,7 +68,9 @@ add_finding(Findings *findings, Finding one)
                                              slug, NULL));
     path =
         keep(findings, g_build_filename(findings->part->folder, folder, NULL));
-    if (g_file_test(path, G_FILE_TEST_IS_DIR)) {
+    /* If a worse finding has the same kind, the folder shows that one. */
+    if (g_file_test(path, G_FILE_TEST_IS_DIR) &&
+        (one.rank >= 0 || findings_of_kind(findings, one.kind) == NULL)) {
         one.folder = folder;
         one.path = path;
     }
@@ -287,6 +289,8 @@ take_unrepeated(Findings *findings, sqlite3_stmt *row)
 
 /* SQL. A finding that is not known leaves out its accepted symptoms. */
 #define COUNTS "(symptoms.entry = 0 OR examples.entry <> 0)"
+#define SHOWN                                                                  \
+    "level, kind, what, cause, rank, request, fault, detail, entry, finding"
 
 typedef struct Query {
     void (*take)(Findings *findings, sqlite3_stmt *row);
@@ -300,10 +304,15 @@ static const Query queries[] = {
      "SELECT level = 'bug', kind, what, cause, rank, iif(request = 0, 1, "
      "(SELECT"
      "  count(DISTINCT request || ' ' || fault) FROM symptoms"
-     "  WHERE finding = examples.finding AND " COUNTS ")), detail, entry,"
+     "  WHERE finding = examples.finding AND (rank < 0) = (examples.rank < 0)"
+     "  AND " COUNTS ")), detail, entry,"
      "  experiment(fault), iif(request = 0, 0, (SELECT sum(DISTINCT 1 <<"
      "  experiment(fault)) FROM symptoms WHERE finding = examples.finding"
-     "  AND entry = 0)) FROM examples"
+     "  AND entry = 0)) FROM (SELECT " SHOWN ", 0 FROM examples"
+     /* Rough edges with the kind of a worse finding are one of their own. */
+     "  UNION ALL SELECT " SHOWN ", max(detail) FROM symptoms WHERE rank < 0"
+     "    AND entry = 0 AND finding IN (SELECT finding FROM examples"
+     "    WHERE rank >= 0) GROUP BY finding) AS examples"
      "  ORDER BY entry <> 0, level, rank DESC, request, fault, kind"},
     {take_kind, RESULTS_SYMPTOMS
      "SELECT example, kind, class, json_object('routes',"

@@ -72,6 +72,7 @@ findings_brief(const char *text)
          ".*?(?= overtakes | before either | \\(\\S+:\\d+\\)|$)",
          "\\1\\2"},
         {"(?<![^ (])(\\S+) \\1\\.", "\\1 "},
+        {"(?<= )(#|\\w*[0-9a-f]{8}([-_]?[0-9a-f]{4}){6})\\.(?=\\w)", ""},
         {"serves both in step from:", "serves both at once, from:"}};
     char *brief = g_strdup(text);
 
@@ -293,7 +294,9 @@ put_excused(GString *out, JsonNode *excused)
     }
     list = g_strjoinv(", ", (char **)names);
     if (named > 0) {
-        line(out, "excused", "only by a name or word: %s", list);
+        g_autofree char *brief = findings_brief(list);
+
+        line(out, "excused", "only by a name or word: %s", brief);
     }
 }
 
@@ -383,8 +386,13 @@ put_next(GString *out, const Findings *findings)
                                                               : NULL);
     if (findings->interrupted ||
         (findings->left + findings->unconfirmed > 0 && part->own_shards == 1)) {
-        g_string_append_printf(out, "continue %s --resume\n",
-                               part->options.command);
+        /* A command with a hidden secret cannot be pasted. */
+        g_string_append_printf(
+            out,
+            strstr(part->options.command, "***")
+                ? "continue repeat your command, with --resume after `test`\n"
+                : "continue %s --resume\n",
+            part->options.command);
     }
 }
 
@@ -414,8 +422,11 @@ findings_coverage(const Findings *findings)
     }
     if (findings->routes > 0) {
         g_string_append_printf(
-            out, " Surveyed %" PRIu64 " of %" PRIu64 " writing route%s.",
-            findings->surveyed, COUNT(findings->routes));
+            out, " Surveyed %" PRIu64 " of %" PRIu64 " writing route%s%s.",
+            findings->surveyed, COUNT(findings->routes),
+            findings->surveyed > 0 && findings->struck == 0
+                ? ", but only for races"
+                : "");
     }
     if (findings->partial && findings->verdict == RUN_PASS) {
         g_string_append(out, " The pass is partial.");
@@ -443,8 +454,7 @@ findings_print(FILE *stream, const Findings *findings)
     g_autoptr(GString) out = g_string_new(NULL);
 
     g_assert(findings->bugs + findings->suspects <= findings->all->len);
-    g_string_printf(out, "%s  %s: %s.", words[findings->verdict],
-                    findings->sweep->scenario, counts);
+    g_string_printf(out, "%s  %s.", words[findings->verdict], counts);
     if (findings->verdict == RUN_UNKNOWN) {
         g_string_append_printf(out, " No verdict: %.*s.",
                                (int)strcspn(findings->unknown, ";\n"),

@@ -44,6 +44,8 @@ go_on(void *sweep, const TriesProgress *progress)
     g_autofree char *text =
         progress->baseline_ns > 0
             ? follow_baseline(sweep, progress->baseline_ns)
+        : progress->done == progress->total
+            ? g_strdup("saving the results")
             : g_strdup_printf("%s%" PRIu64 "/%" PRIu64
                               " tries  bugs: %u  suspects: %u",
                               progress->thorough        ? "second pass: "

@@ -127,13 +127,20 @@ detail_of(Tries *self, JsonNode *example)
     return detail;
 }
 
+/* Returns true if one more run of the suite would end well after the deadline. */
+static bool
+is_overdue(const Tries *self)
+{
+    return real_clock_now() + self->runs->baseline.wall_ns >
+           self->deadline + self->options->for_ns / 10;
+}
+
 /* One run from the beginning vouches for the snapshots of all others. */
 static bool
 hurries(const Tries *self)
 {
-    return !self->unsteady && (self->replayed || self->searches ||
-                               real_clock_now() + self->runs->baseline.wall_ns >
-                                   self->deadline + self->options->for_ns / 10);
+    return !self->unsteady &&
+           (self->replayed || self->searches || is_overdue(self));
 }
 
 static void
@@ -340,6 +347,13 @@ make_folder(Tries *self, JsonNode *example, unsigned id)
     const char *text = json_read_text(example, "detail");
     g_autoptr(JsonNode) detail = json_read_parse(text);
     char slug[SIGNATURE_SLUG_SIZE];
+
+    /* A rough edge of the survey waits for its sequel, or for spare time. */
+    if (json_read_number(detail, "rank") < 0 &&
+        json_read_number(json_read_member(detail, "evidence"), "hasty") &&
+        (self->searches || is_overdue(self))) {
+        return;
+    }
 
     signature_slug(json_read_text(example, "kind"), slug);
     out =

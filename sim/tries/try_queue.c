@@ -291,8 +291,7 @@ add_sequel(TryQueue *self, Turn turn)
         turn.keys[WAVE] += IN_NEXT;
         turn.worth = UINT_MAX - WAVE_STEPS - 4 * self->copies->len;
     } else if (try.surveys && turn.try->effort == TRY_GLANCE &&
-               try_rows_has(self->results, &try,
-                            "fault = 'twins' AND rank < 0")) {
+               try_rows_has(self->results, &try, "rank < 0")) {
         try.effort = TRY_CONFIRM;
         turn.keys[WAVE] += IN_NEXT;
     } else if (try_rows_has(self->results, &try, TRIES_UNPROVEN)) {

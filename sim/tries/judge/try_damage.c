@@ -657,7 +657,8 @@ after_failure(TryCase *self)
         (void)add_remains(self, &remains, 60);
     } else if (remains.half && !notes_failure(self, remains.undone) &&
                !notes_failure(self, remains.done) &&
-               lasts(self, remains.done, remains.undone)) {
+               (self->evidence->hasty ||
+                lasts(self, remains.done, remains.undone))) {
         TrySymptom *symptom = add_half(self, &remains, 60);
 
         symptom->class_ = (char *)"needs-retry";

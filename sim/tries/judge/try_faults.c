@@ -230,7 +230,8 @@ static void
 prove_or_drop(TryCase *self, TrySymptom *symptom, bool evident, bool doubtful)
 {
     g_assert(symptom == self->ruling.symptoms[self->ruling.n_symptoms - 1]);
-    if (!try_case_prove(self, symptom, doubtful) && !evident) {
+    if (!(evident && symptom->rank < 0 && self->evidence->hasty) &&
+        !try_case_prove(self, symptom, doubtful) && !evident) {
         self->ruling.n_symptoms--;
     }
 }

@@ -26,16 +26,21 @@ mask_database(TryCase *self, TrySymptom *symptom)
 {
     const GRegex *random =
         pattern_of("(?<= )(?=([a-zA-Z_-]*\\d){2})[\\w-]{12,}(?=\\.\\w)");
-    g_autofree char *kind =
-        g_regex_replace_literal(random, symptom->kind, -1, 0, "#", 0, NULL);
-    g_autofree char *part =
-        g_regex_replace_literal(random, symptom->part, -1, 0, "#", 0, NULL);
+    char **texts[] = {&symptom->kind, &symptom->part, &symptom->what};
 
-    if (!g_str_equal(kind, symptom->kind)) {
+    if (g_regex_match(random, symptom->kind, 0, NULL)) {
         TRY_CASE_ADD(self, symptom, was, "%s", symptom->kind);
     }
-    symptom->kind = TRY_CASE_TEXT(self, "%s", kind);
-    symptom->part = TRY_CASE_TEXT(self, "%s", part);
+    for (size_t i = 0; i < G_N_ELEMENTS(texts); i++) {
+        g_autofree char *text =
+            g_regex_replace_literal(random, *texts[i], -1, 0, "#", 0, NULL);
+
+        if (texts[i] == &symptom->what && !g_str_equal(text, symptom->what)) {
+            TRY_CASE_ADD(self, symptom, was, "%s\n%s", symptom->kind,
+                         symptom->what);
+        }
+        *texts[i] = TRY_CASE_TEXT(self, "%s", text);
+    }
 }
 
 /* Returns true if the harm of @symptom hits only logs and the like. */

@@ -464,8 +464,7 @@ symptom_key(const Trial *self, size_t index)
     json_object_set_string_member(json_node_get_object(json), "cause",
                                   self->cause);
     return try_record_text(self->arena, "%s %s %d %d %d", one->level, one->kind,
-                           self->ruling.depth == TRY_EXPERIMENT__TWINS_QUICK,
-                           one->rank,
+                           self->evidence.hasty && one->rank < 0, one->rank,
                            try_trial_accepts(self->runs, json, one->route));
 }
 
@@ -491,12 +490,16 @@ add_memo(const Trial *self, JsonObject *memory, JsonObject *row,
     }
     if (ruling->signs != NULL && ruling->error == NULL &&
         ruling->depth != TRY_EXPERIMENT__QUICK) {
-        json_object_set_string_member(
-            memo,
-            key_of(self, ruling->n_symptoms == 0 ||
-                             reader_is_among(ruling->symptoms[0]->class_,
-                                             "wrong-content wrong-later")),
-            text);
+        /* The sequel must not copy the rough edge that it is to confirm. */
+        if (!self->evidence.hasty || ruling->n_symptoms == 0 ||
+            ruling->symptoms[0]->rank >= 0) {
+            json_object_set_string_member(
+                memo,
+                key_of(self, ruling->n_symptoms == 0 ||
+                                 reader_is_among(ruling->symptoms[0]->class_,
+                                                 "wrong-content wrong-later")),
+                text);
+        }
         if (self->glimpse != NULL) {
             json_object_set_string_member(memo, self->glimpse, text);
         }

@@ -38,6 +38,8 @@ changed 0 "$harmless UPDATE runs SET verdict = 'unknown';
     DELETE FROM request_tries WHERE request = (SELECT max(request) FROM requests)"
 says '^left .* 1 of 3 statements got no fault'
 junit 0 0 1
+try 2 --for 1ms --out secret --set clients.0.variables.PASSWORD=zebra-secret
+says '^continue repeat your command'
 changed 2 "$harmless UPDATE request_tries SET outcome = 'missed'"
 says '^note +faults: [0-9]+ tries proved nothing'
 junit 0 1 4
@@ -52,7 +54,7 @@ changed 0 "$harmless UPDATE requests SET statement = 'other'"
 expect 254 "$seedbed" merge mixed copy out/s/test
 refused 'other requests'
 try 2 --for 1ms --out short
-says 'longer --for'
+says 'longer --for' && says '^continue .*short --resume$'
 grep -q ' 0 seeds' short/report.html
 try 1 --repeat 2 --out failing --set clients.0.command=false
 grep -q ' 0 seeds' failing/report.html
@@ -84,7 +86,9 @@ changed 1 "$harmless $(symptom lost a /x; symptom lost a /y; symptom lost b /z)
 for line in ' 1 bug, 0 suspects' '^BUG +db a$' 'at db SELECT FROM notes$' '^rough .*: /y .a., /z .b.$'; do says "$line"; done
 says_not slight
 cp judged/summary.json stdout
-json suspects=1 rough_edges=1
+json suspects=2 rough_edges=2
+changed 1 "$harmless $(symptom lost 'db 0eaf4efb-14da-499e-85ae-6b65f0b66a9c.a' /x)"
+says '^VIOLATED  1 bug' && says '^BUG +lost db a$'
 noted=$(symptom lost a /x '{"signature": "test: t", "notes": ["it gets 409"]}')
 changed 1 "$random $noted UPDATE runs SET signature = 'test: t' WHERE seed = 2"
 says ' 1 bug, 0 suspects' && says '1 random seed failed in the same way'

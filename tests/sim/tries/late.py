@@ -39,6 +39,11 @@ def job(word: str) -> None:
             redis("INCR parcels")
             redis(f"SET copy {word}")
         return
+    if CASE == "expires":
+        if redis("GET text") != "none":
+            redis("SADD parcels a")
+        redis(f"SET copy {word}")
+        return
     if CASE == "gone":
         if redis("GET text") != "none" and redis("COPY text copy" if FIX else f"SET copy {word}") != ":0":
             redis("SADD parcels a")
@@ -68,7 +73,7 @@ def post(word: str) -> str:
     early = CASE == "early" and FIX != "commit"
     if early:
         redis(f"RPUSH jobs {word}")
-    redis(f"SET text {word}", patience=5)
+    redis(f"SET text {word}" + " EX 1" * (CASE == "expires"), patience=5)
     if CASE.startswith("thread"):
         _thread.start_new_thread(job, (word,))
     elif not early and not CASE.startswith("replica"):
@@ -136,13 +141,13 @@ def tests() -> None:
         time.sleep(0 if CASE == "replica" else 0.5)
         assert http("POST /text?is=reply" if CASE == "replica-reply" else "GET /text") == "new"
         return
-    for word in {"early": "", "shared": "", "once": "", "gone": "", "burst": "a b c d"}.get(CASE, "old").split():
+    for word in {"early": "", "shared": "", "once": "", "gone": "", "expires": "", "burst": "a b c d"}.get(CASE, "old").split():
         http(f"POST /text?is={word}")
         time.sleep(0 if CASE in ("burst", "hasty") else 0.2)
         if CASE in ("sleeps", "views"):
             assert http("GET /copy") == word
     http("POST /text?is=new")
-    for _ in range({"once": 20, "gone": 20, "early": 1 if FIX == "wait" else 20, "edition": 20, "shared": 20}.get(CASE, 2)):
+    for _ in range({"once": 20, "gone": 20, "expires": 20, "early": 1 if FIX == "wait" else 20, "edition": 20, "shared": 20}.get(CASE, 2)):
         time.sleep(0.4 + NAP // 10)
         if http("GET /copy") == "new":
             if CASE in ("once", "gone"):

@@ -137,6 +137,7 @@ ROUTES = {
     "soon": lambda: later(1),
     "late": lambda: later(60),
     "behind": lambda: after(0.1, works, "SADD receipts a") or steps("SADD orders a"),
+    "confess": lambda: after(0.1, lambda: works("SADD receipts a") or redis("SET state error")) or steps("SADD orders a"),
     "hang": lambda: DONE if works("SADD orders a") else time.sleep(999),
     "swallow": lambda: save(DONE),
     "zipped": lambda: save((201, "word " * 500 + '"errors": ["no store"]')),
@@ -252,7 +253,7 @@ def inside():
         api()
     try:
         tests()
-        time.sleep(ROUTE == "behind")
+        time.sleep(ROUTE in ("behind", "confess"))
     finally:
         works("FLUSHALL")
 

@@ -28,6 +28,8 @@ def api(method, path):
     if "-" in path:  # a slug
         call("store", f"GET /posts?name={path.split('/')[1]}")
     status = call("store", f"{method} /rows/{path.split('/')[2]}")
+    if "blame" in path and status != 200:
+        return 422
     return status if method == "GET" or "safe" in path else 200
 
 

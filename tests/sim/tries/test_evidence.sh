@@ -29,7 +29,7 @@ scenario() {
     echo "$2" >ways
     case $1 in
     late) third=", {count: 1, name: worker, $run worker}" ;;
-    twins) [ "$2" != tell ] || third=", {count: 1, name: rates, $run api}" ;;
+    twins) ! echo "$2" | grep -Eqx "tell|renew|grant" || third=", {count: 1, name: rates, $run api}" ;;
     restarts) store="$store --appendonly yes" ;;
     seats) store="name: db, $postgres, share: [data.tar], command: \"tar xf data.tar;
         exec postgres -D data -k /tmp -h '*' -F -c autovacuum=off -c shared_buffers=2MB -c max_connections=20\"" ;;

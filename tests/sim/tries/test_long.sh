@@ -35,3 +35,10 @@ grep -q '^first suspect: POST /north' stderr || fail "the proof was not postpone
 fails 2
 sed -i 's/or "safe" in path/or True/' long.py
 expect 0 "$seedbed" retest out
+
+# The survey only lists a rough edge. Its sequel runs the tests, and makes the folder.
+cp "$srcdir/tests/sim/tries/long.py" .
+try 0 --set clients.0.variables.ROUTES=blame
+says '^rough .*POST /blame'
+order 'POST /safe/# 503 .*POST /blame/# closed'
+grep -q '"tests":.{' out/findings/wrong-status*/finding.json || fail "the failed test is not named"

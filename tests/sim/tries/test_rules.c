@@ -195,6 +195,9 @@ START_TEST(test_kind_outlasts_its_database)
     records[0] = text->str;
     ck_assert_str_eq(try_rules_judge(&arena, evidence_at(0)).symptoms[0]->kind,
                      cases[_i][1]);
+    ck_assert_ptr_nonnull(
+        strstr(try_rules_judge(&arena, evidence_at(0)).symptoms[0]->what,
+               strchr(cases[_i][1], ' ')));
     records[0] = stored;
 }
 END_TEST
@@ -220,6 +223,21 @@ START_TEST(test_name_lowers)
     records[at] = text->str;
     ck_assert_str_eq(ruling_of(evidence_at(at)), lowered[_i][3]);
     records[at] = stored;
+}
+END_TEST
+
+START_TEST(test_survey_confirms_no_rough_edge)
+{
+    TryEvidence *evidence = evidence_of(_i == 0 ? "blame" : "resume");
+    const char *confirmed = ruling_of(evidence);
+
+    evidence->n_observations--;
+    evidence->hasty = true;
+    if (_i == 0) {
+        evidence
+            ->n_observations--; /* the tests have also run without a fault */
+    }
+    ck_assert_str_eq(ruling_of(evidence), confirmed);
 }
 END_TEST
 
@@ -352,6 +370,7 @@ main(int argc, char **argv)
     tcase_add_loop_test(rules, test_no_name_hides_a_difference, 0,
                         (int)g_strv_length(records));
     tcase_add_loop_test(rules, test_name_lowers, 0, G_N_ELEMENTS(lowered));
+    tcase_add_loop_test(rules, test_survey_confirms_no_rough_edge, 0, 2);
     tcase_set_timeout(rules, 60);
     tcase_add_test(rules, test_ranks);
     tcase_add_test(rules, test_crash_needs_no_test);

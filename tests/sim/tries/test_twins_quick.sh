@@ -7,6 +7,7 @@ set -eu
 
 fix none
 try 1 teams out
+says 'Surveyed 1 of 1 writing route, but only for races'
 grep -q '<td>POST /teams.*<td>yes.*href="#f1"' out/report.html || fail "the route has no link"
 says "^BUG +POST /teams twice at once: redis teams gains 2 rows instead of 1 .*$(line_of write)"
 says "both pass SCARD teams .*$(line_of check). before either has committed SADD teams"

@@ -92,6 +92,10 @@ def watched():
         return (time.monotonic() < began + 0.2 or redis("RPUSH slow a")) and 200
 
 
+def authorize(grant):
+    return (redis("EXISTS key") == "1" or post("rates", f"token=grant_type={grant}&") and redis("SET key a")) and 200
+
+
 def batch():
     with connect("redis", 6379) as peer:
         for line in b"*1 $5 MULTI ", b"*2 $4 INCR $1 n ", b"*1 $4 EXEC ":
@@ -142,7 +146,10 @@ ROUTES = {
         f"SETEX copy:{row} 99999 " + redis(f"EXISTS member:{row}"))) and 200 + int(redis(f"GET copy:{row}")),
     "plan": lambda row, at: redis(f"ZADD plan {'GT' * (FIX == 'atomic')} {at} {row}") and 200,
     "tell": lambda: 200 if any(b" 200" in post("rates", "free") for _ in range(3)) or FIX != "atomic" else 503,
+    "renew": lambda: authorize("refresh_token"),
     # The rest is correct.
+    "grant": lambda: authorize("client_credentials"),
+    "token": lambda: 200,
     "mood": lambda _, value: redis(f"SET mood {value}") and 200,
     "stripe-plan": lambda: redis("INCR events") and 200,
     "relay": lambda: redis("EXISTS told") == "0" and post("rates", "free?plan=1") and redis("SET told a") and 200 or 200,
