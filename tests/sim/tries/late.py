@@ -40,6 +40,8 @@ def job(word: str) -> None:
             redis(f"SET copy {word}")
         return
     if CASE == "expires":
+        redis("GET told")
+        redis("INCR count")
         if redis("GET text") != "none":
             redis("SADD parcels a")
         redis(f"SET copy {word}")
