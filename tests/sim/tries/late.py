@@ -40,7 +40,7 @@ def job(word: str) -> None:
             redis(f"SET copy {word}")
         return
     if CASE == "expires":
-        redis("GET told")
+        redis("GET text")
         redis("INCR count")
         if redis("GET text") != "none":
             redis("SADD parcels a")
@@ -69,13 +69,20 @@ def job(word: str) -> None:
         redis("DEL lock")
 
 
+def expire() -> None:
+    time.sleep(1)
+    redis("DEL text")
+
+
 def post(word: str) -> str:
     if word == "reply":
         return get("text")
     early = CASE == "early" and FIX != "commit"
     if early:
         redis(f"RPUSH jobs {word}")
-    redis(f"SET text {word}" + " EX 1" * (CASE == "expires"), patience=5)
+    redis(f"SET text {word}", patience=5)
+    if CASE == "expires":
+        _thread.start_new_thread(expire, ())
     if CASE.startswith("thread"):
         _thread.start_new_thread(job, (word,))
     elif not early and not CASE.startswith("replica"):
