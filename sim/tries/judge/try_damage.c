@@ -550,7 +550,16 @@ add_unrepaired(TryCase *self, const Remains *remains,
         TRY_CASE_ADD(self, symptom, notes, "the answer to %s then differs",
                      shows->name);
     }
-    if (blocked || (refused && shows != NULL)) {
+    if (!symptom->destroys && !refused && wrong != NULL && wrong->is_side &&
+        wrong->excuse == TRY_EXCUSE_NONE) {
+        symptom->rank = TRY_ROUGH_RETRY;
+    } else if (wrong == NULL && !remains->lacks && remains->done != NULL &&
+               remains->extra == NULL &&
+               try_case_is_refused(self,
+                                   TRY_CASE_SEE(self, RETRY, AFTER)->retry)) {
+        /* The work is done, so only the status of the refusal is wrong. */
+        symptom->rank = TRY_ROUGH_RESPONSE;
+    } else if (blocked || (refused && shows != NULL)) {
         symptom->proof = TRY_PROOF__NO_RETRY;
         symptom->doubtful =
             blocked ? !certain : wrong->excuse != TRY_EXCUSE_NONE;

@@ -374,6 +374,27 @@ excuse_table(Question ask, TryDifferences *left)
     }
 }
 
+/* Returns true if all that is wrong is one column of @one, which seems to be a
+ * log of the request's other changes. */
+static bool
+is_log_column(const TryDifferences *found, const TryDifference *one)
+{
+    g_autoptr(GTree) changed = NULL;
+    bool alone = one->fate == TRY_VALUES && !one->shown.messages &&
+                 pattern_matches("(?i)^(\\w+_)?(history|log)$", one->part);
+    bool beside = false;
+
+    for (size_t i = 0; alone && i < found->n_all; i++) {
+        const TryDifference *other = found->all[i];
+
+        alone = other == one || other->fate == TRY_DONE || other->harmless;
+        beside |= other->fate == TRY_DONE && other->excuse == TRY_EXCUSE_NONE;
+    }
+    changed =
+        alone ? try_state_columns(&one->without, &(TryChange){0}, NULL) : NULL;
+    return alone && (beside || g_tree_nnodes(changed) > 1);
+}
+
 TryDifferences
 try_excuses_apply(TryCase *self, const TryStates *states,
                   const TryDifferences *raw)
@@ -397,6 +418,9 @@ try_excuses_apply(TryCase *self, const TryStates *states,
         if (ask.one->fate != 0) {
             excuse_table(ask, &left);
         }
+    }
+    for (size_t i = 0; i < left.n_all; i++) {
+        left.all[i]->is_side |= is_log_column(&left, left.all[i]);
     }
     left.shifted = g_tree_nnodes(ids) > 0;
     return left;

@@ -465,6 +465,10 @@ by_state(Race *self)
             !try_case_reads(base, base->after->retry, wrong->shown.table);
         symptom->rank = symptom->doubtful ? 35 : symptom->rank;
     }
+    /* A 5xx in a row may be no guard, and two failures acknowledge nothing. */
+    symptom->doubtful |= (wrong->is_side && !have_both_won(self)) ||
+                         base->after->retry->status[0] == '5' ||
+                         (self->lost[0] && self->lost[1]);
     /* For twins, 6eb69f6b ignored tables and columns with harmless names. */
     if (have_both_won(self) &&
         (!self->twins || base->proven || wrong->excuse ||

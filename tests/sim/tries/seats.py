@@ -8,7 +8,8 @@ import time
 from lean import beside, connect, leave, listen
 
 CALLS = os.environ["ROUTE"].split()
-SCHEMA = """CREATE TABLE shows AS SELECT 7 id, 1 free, 1 attempts_left, 0 failed_logins, 0 version, 0 cents, 0 a, 0 b;
+dropped = []
+SCHEMA = """CREATE TABLE shows AS SELECT 7 id, 1 free, 1 attempts_left, 0 failed_logins, 0 version, 0 cents, 0 a, 0 b, 0 history;
     CREATE TABLE folders (name text PRIMARY KEY); CREATE TABLE pulse AS SELECT 0 beat;""" + "".join(
     f"CREATE TABLE {name} (id serial, what text);" for name in "tickets event_tickets audit_log refunds visits".split())
 
@@ -94,6 +95,16 @@ ROUTES = {
     "rename": lambda: put("free = 0") if get("free") else 404,
     "redeem": lambda: put("free = 0") and f"/home\r\nSet-Cookie: key={os.urandom(9).hex()}" if get("free") else 404,
     "open": lambda: attempt(lambda: get("free") and 403, lambda: 200),
+    "cancel": lambda: 404 if get("a") else put("free = 0 WHERE free = 1") and put("a = 1") or 500,
+    "drop": lambda: 404 if dropped else sql("DELETE FROM shows") and (dropped.append(1) or 200) or 500,
+    "picky": lambda: 500 if has("tickets") else add("tickets"),
+    "clash": lambda: 200 if get("a") else put("a = a + 1") and (200 if get("a") == 1 else 500),
+    "ack": lambda: put("free = 0, history = history + 1") if get("free") else 409,
+    "nod": lambda: ROUTES["ack"]() and 200,
+    "chat": lambda: 200 if get("history") else put("history = history + 1"),
+    "tip": lambda: ROUTES["ack"]() == 200 and sql("UPDATE pulse SET beat = beat + 1") and 200 or 200,
+    "trace": lambda: put("history = history + 1") and add("tickets"),
+    "debit": lambda: put("cents = cents + 1") and add("tickets"),
     "logged": lambda: add("audit_log") and add("tickets"),
     "counted": lambda: attempt(lambda: add("tickets"), lambda: put("failed_logins = 1") and add("tickets")),
     "pulse": lambda: attempt(lambda: add("tickets"), lambda: time.sleep(20) or add("tickets")),
