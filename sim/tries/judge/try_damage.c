@@ -550,7 +550,16 @@ add_unrepaired(TryCase *self, const Remains *remains,
         TRY_CASE_ADD(self, symptom, notes, "the answer to %s then differs",
                      shows->name);
     }
-    if (blocked || (refused && shows != NULL)) {
+    if (!symptom->destroys && !refused && wrong != NULL && wrong->is_side &&
+        wrong->excuse == TRY_EXCUSE_NONE) {
+        symptom->rank = TRY_ROUGH_RETRY;
+    } else if (wrong == NULL && !remains->lacks && remains->done != NULL &&
+               remains->extra == NULL &&
+               try_case_is_refused(self,
+                                   TRY_CASE_SEE(self, RETRY, AFTER)->retry)) {
+        /* The work is done, so only the status of the refusal is wrong. */
+        symptom->rank = TRY_ROUGH_RESPONSE;
+    } else if (blocked || (refused && shows != NULL)) {
         symptom->proof = TRY_PROOF__NO_RETRY;
         symptom->doubtful =
             blocked ? !certain : wrong->excuse != TRY_EXCUSE_NONE;
@@ -657,7 +666,8 @@ after_failure(TryCase *self)
         (void)add_remains(self, &remains, 60);
     } else if (remains.half && !notes_failure(self, remains.undone) &&
                !notes_failure(self, remains.done) &&
-               lasts(self, remains.done, remains.undone)) {
+               (self->evidence->hasty ||
+                lasts(self, remains.done, remains.undone))) {
         TrySymptom *symptom = add_half(self, &remains, 60);
 
         symptom->class_ = (char *)"needs-retry";
