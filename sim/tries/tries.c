@@ -127,7 +127,7 @@ detail_of(Tries *self, JsonNode *example)
     return detail;
 }
 
-/* Returns true if one more run of the suite would end well after the deadline. */
+/* Returns true if another run of the suite would end much too late. */
 static bool
 is_overdue(const Tries *self)
 {
