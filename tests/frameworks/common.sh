@@ -74,6 +74,7 @@ half_done() {
 
 # [PREFIX]...: runs s.yaml with the variable RACES. PREFIX/racy reads and then
 # inserts. PREFIX/locked takes a lock first, as both do if they are FIXED.
+# They must not look up their whole names, or those would be slugs of one route.
 races() {
     echo 'export RACES=1' >app/variables
     sed -i 's,cd app,&; . ./variables,' s.yaml

@@ -51,11 +51,11 @@ func TestRaces(t *testing.T) {
 		if r.URL.Path == "/locked" || os.Getenv("FIXED") != "" {
 			tx.Exec("SELECT pg_advisory_xact_lock(1)")
 		}
-		if tx.QueryRow("SELECT 1 FROM teams WHERE name = $1", r.URL.Path).Scan(new(int)) == nil {
+		if tx.QueryRow("SELECT 1 FROM teams WHERE name = $1", r.URL.Path[1:2]).Scan(new(int)) == nil {
 			w.WriteHeader(409)
 			return
 		}
-		tx.Exec("INSERT INTO teams VALUES ($1)", r.URL.Path)
+		tx.Exec("INSERT INTO teams VALUES ($1)", r.URL.Path[1:2])
 	}))
 	defer server.Close()
 	for _, route := range []string{"/racy", "/locked"} {

@@ -9,8 +9,8 @@ test('teams', async () => {
     const db = route === 'shared' ? shared : await pool.connect();
     await db.query('BEGIN');
     if (route !== 'racy' || process.env.FIXED) await db.query('SELECT pg_advisory_xact_lock(1)');
-    const { rowCount } = await db.query('SELECT name FROM teams WHERE name = $1', [route]);
-    if (!rowCount) await db.query('INSERT INTO teams VALUES ($1)', [route]);
+    const { rowCount } = await db.query('SELECT name FROM teams WHERE name = $1', [route[0]]);
+    if (!rowCount) await db.query('INSERT INTO teams VALUES ($1)', [route[0]]);
     await db.query('COMMIT');
     if (db !== shared) db.release();
     return answer.status(rowCount ? 409 : 201).send({});

@@ -31,7 +31,7 @@ class OrdersController < ActionController::Base
 
     Team.transaction do
       Team.connection.execute('SELECT pg_advisory_xact_lock(1)') if params[:route] == 'locked' || ENV['FIXED']
-      head Team.exists?(name: params[:route]) ? 409 : Team.create!(name: params[:route]) && 201
+      head Team.exists?(name: params[:route][0]) ? 409 : Team.create!(name: params[:route][0]) && 201
     end
   end
 

@@ -19,9 +19,9 @@ with engine.begin() as first:
 def add(session, table, route):
     if route != "racy" or os.environ.get("FIXED"):
         session.execute(text("SELECT pg_advisory_xact_lock(1)"))
-    found = session.scalar(text(f"SELECT count(*) FROM {table} WHERE name = '{route}'"))
+    found = session.scalar(text(f"SELECT count(*) FROM {table} WHERE name = '{route[0]}'"))
     if not found:
-        session.execute(text(f"INSERT INTO {table} VALUES ('{route}')"))
+        session.execute(text(f"INSERT INTO {table} VALUES ('{route[0]}')"))
     session.commit()
     return 409 if found else 201
 
