@@ -281,7 +281,7 @@ failed_peer(const CommandCrashes *self, NodeId id, const char *error)
     }
     for (NodeId peer = 1; peer <= scenario->node_count; peer++) {
         if (peer != id &&
-            test_wording_quotes(error, exchange_log_host(scenario, peer))) {
+            test_wording_quotes(error, scenario_host_name(scenario, peer))) {
             return peer;
         }
     }
@@ -312,10 +312,12 @@ command_crashes_blame_peer(CommandCrashes *self, NodeId id, const char *error)
             "%s: %s, if %s fails",
             scenario_command_of(scenario, id)->restart != 0 ? "restart"
                                                             : "exit",
-            exchange_log_host(scenario, id), exchange_log_host(scenario, peer));
-        g_autofree char *name = g_strdup_printf(
-            COMMAND_CRASHES_AS_TRY, name_hash(last),
-            exchange_log_host(scenario, id), exchange_log_host(scenario, peer));
+            scenario_host_name(scenario, id),
+            scenario_host_name(scenario, peer));
+        g_autofree char *name =
+            g_strdup_printf(COMMAND_CRASHES_AS_TRY, name_hash(last),
+                            scenario_host_name(scenario, id),
+                            scenario_host_name(scenario, peer));
 
         output->try_kind = g_string_chunk_insert_const(self->texts, kind);
         properties_get(checks_properties(self->checks), PROPERTIES_SUITE, name)
@@ -334,7 +336,7 @@ command_crashes_note_frame(CommandCrashes *self, NodeId id,
     const Violation *last = found->pdata[found->len - 1];
     g_autofree char *name = g_strdup_printf(
         COMMAND_CRASHES_IN_FRAME, name_hash(last),
-        exchange_log_host(checks_scenario(self->checks), id), report->frame,
+        scenario_host_name(checks_scenario(self->checks), id), report->frame,
         strpbrk(report->frame, "<{") != NULL ? report->plain : "");
 
     if (report->frame[0] != '\0') {

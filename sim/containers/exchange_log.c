@@ -775,7 +775,7 @@ exchange_log_does(const Exchange *exchange, const char *verbs)
         g_strndup(exchange->name, strcspn(exchange->name, " "));
 
     return !g_str_has_prefix(exchange->protocol, "http") &&
-           reader_is_among(verb, verbs);
+           word_list_has(verb, verbs);
 }
 
 bool

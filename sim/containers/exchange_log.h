@@ -120,6 +120,4 @@ unsigned exchange_log_unclosed(ExchangeLog *log, SimTime before);
 SimTime exchange_log_started(const ExchangeLog *log, NodeId id);
 Answer exchange_log_answer(const Exchange *exchange);
 
-#define exchange_log_host(scenario, id) scenario_host_name(scenario, id)
-
 #endif

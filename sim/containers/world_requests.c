@@ -20,8 +20,8 @@ is_same_service(const World *world, NodeId one, NodeId other)
 {
     const Scenario *scenario = world->shared->scenario;
 
-    return exchange_log_host(scenario, one) ==
-           exchange_log_host(scenario, other);
+    return scenario_host_name(scenario, one) ==
+           scenario_host_name(scenario, other);
 }
 
 static bool
@@ -30,7 +30,7 @@ matches(const World *world, const Active *active, ExchangeNews news,
 {
     const Fault *fault = active->fault;
     const char *service =
-        exchange_log_host(world->shared->scenario, exchange->service);
+        scenario_host_name(world->shared->scenario, exchange->service);
     /* Within one host, an answer arrives before any fault can begin. */
     bool within = exchange->from.tap != 0;
 
@@ -294,7 +294,7 @@ add_request(World *world, const Exchange *exchange)
 {
     g_autofree char *point = g_strdup_printf(
         "request %s %s",
-        exchange_log_host(world->shared->scenario, exchange->service),
+        scenario_host_name(world->shared->scenario, exchange->service),
         exchange->name);
     WorldPlace place = {
         exchange->began, exchange->caller, exchange->service, true,

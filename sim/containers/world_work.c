@@ -82,8 +82,8 @@ by_statement(const void *left, const void *right, void *scenario)
     const Exchange *one = left, *other = right;
 
     return strcmp(one->name, other->name)
-               ?: strcmp(exchange_log_host(scenario, one->caller),
-                         exchange_log_host(scenario, other->caller));
+               ?: strcmp(scenario_host_name(scenario, one->caller),
+                         scenario_host_name(scenario, other->caller));
 }
 
 static bool

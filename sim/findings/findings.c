@@ -561,7 +561,7 @@ findings_limit_label(JsonNode *limit)
     const char *type = json_read_text(limit, "type");
 
     return g_str_equal(type, "early-requests") ? "early"
-           : reader_is_among(
+           : word_list_has(
                  type,
                  "hook-aside hook-tests open-transaction sqlite unused-store "
                  "skipped-tests not-started unhealthy inside-tests left-out "

@@ -181,7 +181,7 @@ findings_cure(const Finding *finding)
         if (strchr(part, '-') != NULL && g_str_equal(part, cures[i][0])) {
             return cures[i][1];
         }
-        cure = reader_is_among(class, cures[i][0]) ||
+        cure = word_list_has(class, cures[i][0]) ||
                        (g_str_has_prefix(cures[i][0], class) &&
                         g_str_equal(json_read_text(finding->detail, "fault"),
                                     cures[i][0]))

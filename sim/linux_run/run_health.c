@@ -77,7 +77,7 @@ run_health_check(World *world, const Scenario *scenario, RunResult *result)
                        status == VISIT_TIMED_OUT
                            ? "%s (its health check takes too long)"
                            : "%s (its health check ends with status %d)",
-                       exchange_log_host(scenario, id), status);
+                       scenario_host_name(scenario, id), status);
             outcome->troubles[outcome->trouble_count++] = one;
             g_snprintf(result->omitted + used, sizeof result->omitted - used,
                        "%s" COMMAND_CHECKS_UNHEALTHY ": %s",

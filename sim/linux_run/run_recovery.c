@@ -62,9 +62,9 @@ blame(RunObserver *observer, NodeId host, NodeId peer)
     checks_violate(observer->checks, "service-works", host,
                    "%s stays broken after the faults%s%s; expect.back_within "
                    "sets the time to recover",
-                   exchange_log_host(observer->scenario, host),
+                   scenario_host_name(observer->scenario, host),
                    peer != 0 ? ", when it calls " : "",
-                   peer != 0 ? exchange_log_host(observer->scenario, peer)
+                   peer != 0 ? scenario_host_name(observer->scenario, peer)
                              : "");
 }
 
@@ -260,8 +260,8 @@ judge_workers(RunObserver *observer, World *world)
                 exchange_log_does(one, SUBSCRIBES)
                     ? "%s no longer listens to %s after the faults"
                     : "%s no longer asks %s for work after the faults",
-                exchange_log_host(scenario, one->caller),
-                exchange_log_host(scenario, one->service));
+                scenario_host_name(scenario, one->caller),
+                scenario_host_name(scenario, one->service));
             return;
         }
     }
@@ -755,7 +755,7 @@ judge_inside(RunObserver *observer, const GPtrArray *all)
                      "ends with them; use --run instead of --exec");
     }
     for (NodeId store = 1; store <= scenario->node_count; store++) {
-        const char *name = exchange_log_host(scenario, store);
+        const char *name = scenario_host_name(scenario, store);
         SimTime reached = 0, dialed = 0;
         bool shared = false;
 

@@ -32,18 +32,18 @@ undo(const char *coding, Slice in, ZSTD_outBuffer *out)
 {
     bool whole = false;
 
-    if (reader_is_among(coding, "gzip x-gzip")) {
+    if (word_list_has(coding, "gzip x-gzip")) {
         whole = undo_zlib(in, 16 + MAX_WBITS, out);
-    } else if (reader_is_among(coding, "deflate")) {
+    } else if (word_list_has(coding, "deflate")) {
         /* Some servers leave out zlib's header. */
         whole = undo_zlib(in, MAX_WBITS, out) ||
                 (out->pos == 0 && undo_zlib(in, -MAX_WBITS, out));
-    } else if (reader_is_among(coding, "br")) {
+    } else if (word_list_has(coding, "br")) {
         out->pos = out->size;
         whole =
             BrotliDecoderDecompress(in.size, in.data, &out->pos, out->dst) ==
             BROTLI_DECODER_RESULT_SUCCESS;
-    } else if (reader_is_among(coding, "zstd")) {
+    } else if (word_list_has(coding, "zstd")) {
         ZSTD_DStream *stream = ZSTD_createDStream();
         ZSTD_inBuffer from = {in.data, in.size, 0};
 
@@ -66,8 +66,7 @@ body_coding_undo(const char *codings, GString *body, uint64_t *hash)
     for (unsigned i = g_strv_length(names); i-- > 0;) {
         ZSTD_outBuffer out = {room, READER_WHOLE_SIZE, 0};
 
-        if (*names[i] != '\0' &&
-            !reader_is_among(names[i], "identity chunked")) {
+        if (*names[i] != '\0' && !word_list_has(names[i], "identity chunked")) {
             whole &= undo(names[i], slice_of(body->str, body->len), &out);
             g_assert(out.pos <= out.size);
             g_string_append_len(g_string_truncate(body, 0), room,

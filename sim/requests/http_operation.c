@@ -36,7 +36,7 @@ http_operation_writes(const char *procedure)
     verb = g_strndup(procedure, procedure[0] != '\0'
                                     ? 1 + strspn(procedure + 1, G_CSET_a_2_z)
                                     : 0);
-    return !reader_is_among(verb, READS) ||
+    return !word_list_has(verb, READS) ||
            g_regex_match_simple("^[cC]heck_?([iI]n|[oO]ut)(?![a-z])", procedure,
                                 G_REGEX_RAW, 0);
 }
@@ -84,7 +84,7 @@ name_as_before(ReaderMessage *message)
         g_snprintf(message->name_was + used, room, " %s", first);
     } else if (start[strspn(start, " \\nt")] == '{') {
         g_snprintf(message->name_was + used, room, " query %s", first);
-    } else if (reader_is_among(first, "query mutation") &&
+    } else if (word_list_has(first, "query mutation") &&
                start[strcspn(start, "{\"")] == '{') {
         g_snprintf(message->name_was + used, room, " %s %s", first, second);
     }

@@ -204,7 +204,7 @@ is_id(const char *part)
         extend(&word, (uint8_t)*at);
     }
     if ((part[0] == 'v' && g_ascii_isdigit(part[1]) && word.size <= 4) ||
-        reader_is_among(part, "oauth2 2fa s3 i18n")) {
+        word_list_has(part, "oauth2 2fa s3 i18n")) {
         return false;
     }
     return word.digits > 0 || varies(&word) || strpbrk(part, "@% ") != NULL;

@@ -150,7 +150,5 @@ uint64_t reader_take_big(Slice *bytes, size_t size);
 uint64_t reader_take_little(Slice *bytes, size_t size);
 /* The text is borrowed from @bytes. It is "" if the NUL is missing. */
 const char *reader_take_text(Slice *bytes);
-/* Returns true if @word is among the @words, which have a space between. */
-#define reader_is_among(word, words) word_list_has(word, words)
 
 #endif

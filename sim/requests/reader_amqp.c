@@ -176,7 +176,7 @@ read_answer(AmqpChannel *channel, unsigned code, Slice body,
         again = number != 0;
         g_snprintf(message->title, sizeof message->title, "%u", reply);
         reader_add(message, reader_take(&body, reader_take_big(&body, 1)));
-        message->status = reader_is_among(message->title, UNAVAILABLE)
+        message->status = word_list_has(message->title, UNAVAILABLE)
                               ? READER_UNAVAILABLE
                           : reply == 404 ? READER_MISSING
                                          : READER_REJECTED;

@@ -61,11 +61,11 @@ reader_http_header(ReaderMessage *message, const char *name, const char *value)
             reader_keep(&message->headers, slice_text(line)).size > 0;
     }
     if ((strcasestr(name, "idempoten") != NULL ||
-         reader_is_among(name, "ce-id svix-id webhook-id")) &&
+         word_list_has(name, "ce-id svix-id webhook-id")) &&
         value[0] != '\0') {
         message->once = hash_bytes(value, strlen(value), 0) | 1;
-    } else if (reader_is_among(name, "content-encoding transfer-encoding") &&
-               !reader_is_among(value, "identity chunked")) {
+    } else if (word_list_has(name, "content-encoding transfer-encoding") &&
+               !word_list_has(value, "identity chunked")) {
         g_strlcat(message->codings, value, sizeof message->codings);
         g_strlcat(message->codings, " ", sizeof message->codings);
     }
@@ -128,10 +128,10 @@ void
 reader_http_request(ReaderMessage *message, const char *method)
 {
     message->target[strcspn(message->target, "?")] = '\0';
-    message->writes = !reader_is_among(method, "GET HEAD OPTIONS PROPFIND");
-    message->replaces = reader_is_among(method, "PUT");
-    message->idempotent = reader_is_among(method, "PUT DELETE PATCH");
-    message->publishes = reader_is_among(method, "POST");
+    message->writes = !word_list_has(method, "GET HEAD OPTIONS PROPFIND");
+    message->replaces = word_list_has(method, "PUT");
+    message->idempotent = word_list_has(method, "PUT DELETE PATCH");
+    message->publishes = word_list_has(method, "POST");
     g_snprintf(message->title, sizeof message->title, "%s %s", method,
                message->target);
     reader_name(message, message->writes ? READER_COMMITS : READER_READS, "%s ",

@@ -178,12 +178,12 @@ note_header(Stream *stream, bool from_server, const nghttp2_nv *header)
 
         g_strlcpy(message->title, title, sizeof message->title);
         reader_add_value(message, "; ", slice_text(title));
-        message->idle = reader_is_among(title, "NOT_FOUND");
+        message->idle = word_list_has(title, "NOT_FOUND");
         message->status =
             code == 0       ? READER_OK
             : message->idle ? READER_MISSING
-            : reader_is_among(title, "CANCELLED UNKNOWN DEADLINE_EXCEEDED "
-                                     "INTERNAL UNAVAILABLE DATA_LOSS")
+            : word_list_has(title, "CANCELLED UNKNOWN DEADLINE_EXCEEDED "
+                                   "INTERNAL UNAVAILABLE DATA_LOSS")
                 ? READER_UNAVAILABLE
                 : READER_REJECTED;
     }

@@ -119,24 +119,24 @@ note_field(Walk *walk, const char *parent, unsigned depth, Field field)
         walk->has_primary |= strcmp(key, "primary") == 0;
     }
     if (!walk->from_server) {
-        walk->stores |= reader_is_among(key, "$out $merge");
-        if (reader_is_among(parent, "filter q query $match") &&
-            !reader_is_among(key, walk->filter)) {
+        walk->stores |= word_list_has(key, "$out $merge");
+        if (word_list_has(parent, "filter q query $match") &&
+            !word_list_has(key, walk->filter)) {
             g_strlcat(walk->filter, " ", sizeof walk->filter);
             g_strlcat(walk->filter, key, sizeof walk->filter);
         }
     } else if (strcmp(key, "code") == 0 &&
                (depth == 0 ||
-                reader_is_among(parent, "writeErrors writeConcernError"))) {
+                word_list_has(parent, "writeErrors writeConcernError"))) {
         g_snprintf(message->title, sizeof message->title, "%u", number);
-        message->status = reader_is_among(message->title, UNAVAILABLE)
+        message->status = word_list_has(message->title, UNAVAILABLE)
                               ? READER_UNAVAILABLE
                               : READER_REJECTED;
     } else if (strcmp(key, "n") == 0 &&
                (depth == 0 || strcmp(parent, "lastErrorObject") == 0)) {
         message->idle = number == 0 && field.type != DOUBLE;
     } else if (depth == 1 && field.value.size == 0 &&
-               reader_is_among(key, "firstBatch nextBatch")) {
+               word_list_has(key, "firstBatch nextBatch")) {
         message->idle = true;
         message->status = key[0] == 'f' ? READER_MISSING : READER_OK;
     }
@@ -164,7 +164,7 @@ add_value(Walk *walk, Field field, unsigned depth)
             (void)g_strlcpy(key, array ? field.key : inner.key, sizeof key);
             inner.key = key;
             note_field(walk, field.key, depth, inner);
-            if (depth > 0 || !reader_is_among(key, HIDDEN)) {
+            if (depth > 0 || !word_list_has(key, HIDDEN)) {
                 reader_add_value(message, gap, slice_text(array ? "" : key));
                 reader_add(message, slice_text(array ? "" : ": "));
                 add_value(walk, inner, depth + 1);
@@ -214,18 +214,18 @@ name_request(const Walk *walk, ReaderMessage *message)
     char collection[READER_NAME_SIZE] = "";
     ReaderRole role;
 
-    message->commits = reader_is_among(command, "commitTransaction");
-    role = reader_is_among(command, PREPARES)                 ? READER_PREPARES
-           : reader_is_among(command, READS) && !walk->stores ? READER_READS
-           : walk->in_transaction && !message->commits        ? READER_WRITES
-                                                              : READER_COMMITS;
+    message->commits = word_list_has(command, "commitTransaction");
+    role = word_list_has(command, PREPARES)                 ? READER_PREPARES
+           : word_list_has(command, READS) && !walk->stores ? READER_READS
+           : walk->in_transaction && !message->commits      ? READER_WRITES
+                                                            : READER_COMMITS;
     message->writes = role <= READER_WRITES && !message->commits;
     reader_append_masked(collection, slice_text(message->target));
     reader_name(message, role, "%s%s%s%s%s", command,
                 collection[0] != '\0' ? " " : "", collection,
                 walk->filter[0] != '\0' ? " by" : "", walk->filter);
     g_strlcpy(message->title, message->name, sizeof message->title);
-    if (reader_is_among(command, LOGINS)) {
+    if (word_list_has(command, LOGINS)) {
         message->content[0] = '\0';
         message->hash = 0; /* any request counts as a retry */
     }

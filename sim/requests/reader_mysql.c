@@ -293,7 +293,7 @@ read_answer(Mysql *mysql, Slice body, ReaderMessage *message)
     if (first == ERROR) {
         g_snprintf(message->title, sizeof message->title, "%u",
                    number_at(body, 1, 2));
-        message->status = reader_is_among(message->title, UNAVAILABLE)
+        message->status = word_list_has(message->title, UNAVAILABLE)
                               ? READER_UNAVAILABLE
                               : READER_REJECTED;
         reader_add_value(

@@ -121,14 +121,14 @@ read_error(Slice body, ReaderMessage *message)
             reader_append(message->title, sizeof message->title,
                           slice_text(field + 1));
             message->status =
-                reader_is_among(class, UNAVAILABLE_CLASSES) ||
-                        reader_is_among(field + 1, UNAVAILABLE_CODES)
+                word_list_has(class, UNAVAILABLE_CLASSES) ||
+                        word_list_has(field + 1, UNAVAILABLE_CODES)
                     ? READER_UNAVAILABLE
                     : READER_REJECTED;
         } else if (field[0] == 'M') {
             reader_add_value(message, "; ", slice_text(field + 1));
         }
-        fatal |= reader_is_among(field, "VFATAL VPANIC SFATAL");
+        fatal |= word_list_has(field, "VFATAL VPANIC SFATAL");
     }
     message->complete = fatal;
 }

@@ -60,34 +60,33 @@ knows(Slice bytes, bool from_server)
 static void
 note_command(Redis *redis, const char *command, ReaderMessage *message)
 {
-    bool subscribes = reader_is_among(command, SUBSCRIBES);
-    ReaderRole role = subscribes || reader_is_among(command, KEYLESS " WATCH")
+    bool subscribes = word_list_has(command, SUBSCRIBES);
+    ReaderRole role = subscribes || word_list_has(command, KEYLESS " WATCH")
                           ? READER_PREPARES
-                      : reader_is_among(command, READS)  ? READER_READS
-                      : reader_is_among(command, "EXEC") ? READER_COMMITS
-                                                         : READER_WRITES;
+                      : word_list_has(command, READS)  ? READER_READS
+                      : word_list_has(command, "EXEC") ? READER_COMMITS
+                                                       : READER_WRITES;
     g_autofree char *upper = g_ascii_strup(command, -1);
 
     g_strlcpy(message->title, command, sizeof message->title);
     reader_name(message, reader_role(&redis->transaction, role), "%s", upper);
     message->writes = role <= READER_WRITES;
     message->commits = role == READER_COMMITS;
-    message->replaces = reader_is_among(command, "SET");
-    message->publishes = reader_is_among(command, PUBLISHES);
-    if (reader_is_among(command, "MULTI DISCARD")) {
+    message->replaces = word_list_has(command, "SET");
+    message->publishes = word_list_has(command, PUBLISHES);
+    if (word_list_has(command, "MULTI DISCARD")) {
         redis->transaction = (ReaderTransaction){.open = upper[0] == 'M'};
     }
     redis->subscribed |= subscribes;
-    redis->key = reader_is_among(command, KEYLESS " XREAD XREADGROUP")  ? 0
-                 : reader_is_among(command, SCRIPTS " BLMPOP")          ? 4
-                 : reader_is_among(command, "XGROUP XINFO LMPOP ZMPOP") ? 3
-                                                                        : 2;
+    redis->key = word_list_has(command, KEYLESS " XREAD XREADGROUP")  ? 0
+                 : word_list_has(command, SCRIPTS " BLMPOP")          ? 4
+                 : word_list_has(command, "XGROUP XINFO LMPOP ZMPOP") ? 3
+                                                                      : 2;
     redis->expected[redis->asked++ % PIPELINE_SIZE] =
-        subscribes                                        ? EXPECTS_CONFIRMATION
-        : reader_is_among(command, READER_REDIS_BLOCKING) ? EXPECTS_DATA
-        : role == READER_READS || reader_is_among(command, COUNTS)
-            ? EXPECTS_COUNT
-            : EXPECTS_ANY;
+        subscribes                                      ? EXPECTS_CONFIRMATION
+        : word_list_has(command, READER_REDIS_BLOCKING) ? EXPECTS_DATA
+        : role == READER_READS || word_list_has(command, COUNTS) ? EXPECTS_COUNT
+                                                                 : EXPECTS_ANY;
 }
 
 /* The values of a request are its array, the command, and the arguments. */
@@ -100,7 +99,7 @@ note_request(Redis *redis, Slice value, ReaderMessage *message)
     reader_append(word, sizeof word, value);
     if (index == 1) {
         note_command(redis, command, message);
-    } else if (reader_is_among(command, "AUTH HELLO ACL CONFIG MIGRATE")) {
+    } else if (word_list_has(command, "AUTH HELLO ACL CONFIG MIGRATE")) {
         reader_add_hidden(message, value);
         return;
     } else if (index == redis->key) {
@@ -109,10 +108,10 @@ note_request(Redis *redis, Slice value, ReaderMessage *message)
                    word);
         g_strlcat(message->name, " ", sizeof message->name);
         reader_append_masked(message->name, value);
-    } else if (index == 2 && reader_is_among(command, SCRIPTS)) {
+    } else if (index == 2 && word_list_has(command, SCRIPTS)) {
         /* A script goes by the start of its SHA-1, as in EVALSHA. */
         g_autofree char *sum =
-            reader_is_among(command, "EVAL EVAL_RO")
+            word_list_has(command, "EVAL EVAL_RO")
                 ? g_compute_checksum_for_data(G_CHECKSUM_SHA1, value.data,
                                               value.size)
                 : NULL;
@@ -123,7 +122,7 @@ note_request(Redis *redis, Slice value, ReaderMessage *message)
         reader_add_hidden(message, slice_text(sum ?: ""));
     } else if (index == 3 && strcmp(word, "0") == 0) {
         redis->key = 0; /* a script without keys */
-    } else if (redis->key == 0 && reader_is_among(word, "STREAMS")) {
+    } else if (redis->key == 0 && word_list_has(word, "STREAMS")) {
         redis->key = index + 1;
     }
     reader_add_value(message, " ", value);
@@ -134,7 +133,7 @@ note_error(Slice value, ReaderMessage *message)
 {
     reader_append(message->title, sizeof message->title, value);
     message->title[strcspn(message->title, " ")] = '\0';
-    message->status = reader_is_among(message->title, UNAVAILABLE)
+    message->status = word_list_has(message->title, UNAVAILABLE)
                           ? READER_UNAVAILABLE
                           : READER_REJECTED;
 }
@@ -158,7 +157,7 @@ note_answer(Redis *redis, int type, int64_t count, Slice value,
                 expected == EXPECTS_DATA ? READER_LATER : READER_MISSING;
         }
     } else if (redis->read[1] == 2 && redis->subscribed &&
-               reader_is_among(redis->first[1], "message pmessage smessage")) {
+               word_list_has(redis->first[1], "message pmessage smessage")) {
         message->one_way = true;
         reader_name(message, READER_COMMITS, "message ");
         reader_append_masked(message->name, value);
@@ -176,7 +175,7 @@ finish(Redis *redis, bool from_server, ReaderMessage *message)
 {
     message->complete = true;
     if (from_server && redis->subscribed &&
-        reader_is_among(redis->first[1], SUBSCRIBES)) {
+        word_list_has(redis->first[1], SUBSCRIBES)) {
         /* Each channel is confirmed, and the first one is the answer. */
         message->one_way = false;
         if (redis->answered == redis->asked ||

@@ -87,16 +87,16 @@ end_mail(ReaderMessage *mail)
             header = NULL;
         } else if (g_ascii_isspace(*line) ||
                    (header = strsep(&line, ":"), line != NULL)) {
-            if (reader_is_among(header, "subject")) {
+            if (word_list_has(header, "subject")) {
                 add_subject(mail, line);
-            } else if (reader_is_among(header, "content-type")) {
+            } else if (word_list_has(header, "content-type")) {
                 g_strlcat(types, strcasestr(line, "boundary") ?: "",
                           sizeof types);
-            } else if (reader_is_among(header, "content-transfer-encoding")) {
+            } else if (word_list_has(header, "content-transfer-encoding")) {
                 coding = strcasestr(line, "base64")   ? 'b'
                          : strcasestr(line, "quoted") ? 'q'
                                                       : 0;
-            } else if (reader_is_among(header, "message-id") &&
+            } else if (word_list_has(header, "message-id") &&
                        *g_strchug(line) != '\0') {
                 mail->once =
                     mail->once ?: hash_bytes(line, strlen(line), 0) | 1;
@@ -119,11 +119,11 @@ read_command(Smtp *smtp, const char *line, ReaderMessage *message)
 
     reader_name(message, READER_PREPARES, "%s",
                 smtp->code == 334 || strcmp(verb, "AUTH") == 0 ? "the login"
-                : reader_is_among(verb, COMMANDS)              ? verb
+                : word_list_has(verb, COMMANDS)                ? verb
                                                                : "a command");
     g_strlcpy(message->title, message->name, sizeof message->title);
     reader_add(message, slice_text(message->name));
-    smtp->greeted |= reader_is_among(verb, "EHLO HELO LHLO");
+    smtp->greeted |= word_list_has(verb, "EHLO HELO LHLO");
     smtp->starts_tls = strcmp(verb, "STARTTLS") == 0;
     smtp->code = 0;
     if (strcmp(verb, "MAIL") == 0) {

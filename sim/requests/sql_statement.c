@@ -159,18 +159,17 @@ note_call(Writer *writer, Token token, const char *word)
         g_autofree char *family =
             g_strndup(writer->last, strcspn(writer->last, "_"));
 
-        writer->may_write |=
-            !reader_is_among(writer->last, HARMLESS " " READS) &&
-            !reader_is_among(family, FAMILIES);
+        writer->may_write |= !word_list_has(writer->last, HARMLESS " " READS) &&
+                             !word_list_has(family, FAMILIES);
     }
     writer->may_write |=
-        token != TOKEN_SIGN && reader_is_among(writer->last, "INTO");
-    writer->selects |= writer->depth == 0 && reader_is_among(word, "SELECT");
+        token != TOKEN_SIGN && word_list_has(writer->last, "INTO");
+    writer->selects |= writer->depth == 0 && word_list_has(word, "SELECT");
     writer->unknown =
         (token == TOKEN_WORD || token == TOKEN_QUOTED) &&
         (writer->selects || writer->depth > 0) &&
-        !reader_is_among(writer->last,
-                         "AS WITH RECURSIVE ORDINALITY TABLESAMPLE ) :");
+        !word_list_has(writer->last,
+                       "AS WITH RECURSIVE ORDINALITY TABLESAMPLE ) :");
 }
 
 static void
@@ -181,36 +180,34 @@ classify(Writer *writer, Token token, const char *word, SqlStatement *statement)
     note_call(writer, token, word);
     if (writer->verb[0] == '\0' && token == TOKEN_WORD) {
         g_strlcpy(writer->verb, word, sizeof writer->verb);
-        statement->begins = reader_is_among(word, "BEGIN START");
-        statement->rolls_back = reader_is_among(word, "ROLLBACK ABORT");
-        statement->publishes = reader_is_among(word, "NOTIFY");
+        statement->begins = word_list_has(word, "BEGIN START");
+        statement->rolls_back = word_list_has(word, "ROLLBACK ABORT");
+        statement->publishes = word_list_has(word, "NOTIFY");
         statement->role =
-            reader_is_among(word, "COMMIT END") ? READER_COMMITS
-            : reader_is_among(word, SETTINGS)   ? READER_PREPARES
-            : reader_is_among(
+            word_list_has(word, "COMMIT END") ? READER_COMMITS
+            : word_list_has(word, SETTINGS)   ? READER_PREPARES
+            : word_list_has(
                   word,
                   "SELECT WITH VALUES TABLE EXPLAIN DECLARE FETCH MOVE LOCK")
                 ? READER_READS
                 : READER_WRITES;
-    } else if (reader_is_among(keyword, "TO")) {
+    } else if (word_list_has(keyword, "TO")) {
         statement->rolls_back = false;
-        statement->role = reader_is_among(writer->verb, "COPY")
-                              ? READER_READS
-                              : statement->role;
-    } else if (reader_is_among(keyword, WRITES) &&
-               reader_is_among(writer->verb, "WITH") &&
-               reader_is_among(writer->last, "( )")) {
+        statement->role = word_list_has(writer->verb, "COPY") ? READER_READS
+                                                              : statement->role;
+    } else if (word_list_has(keyword, WRITES) &&
+               word_list_has(writer->verb, "WITH") &&
+               word_list_has(writer->last, "( )")) {
         statement->role = READER_WRITES;
     } else if (keyword[0] == '(' && statement->role == READER_READS) {
-        writer->calls |= !reader_is_among(writer->last, HARMLESS);
-        statement->publishes = reader_is_among(writer->last, "pg_notify");
+        writer->calls |= !word_list_has(writer->last, HARMLESS);
+        statement->publishes = word_list_has(writer->last, "pg_notify");
         statement->role = statement->publishes ? READER_WRITES : READER_READS;
     }
     if (statement->table[0] == '\0' &&
-        reader_is_among(keyword, "FROM INTO UPDATE TABLE TRUNCATE COPY")) {
+        word_list_has(keyword, "FROM INTO UPDATE TABLE TRUNCATE COPY")) {
         writer->names = true;
-    } else if (writer->names &&
-               !reader_is_among(keyword, "IF NOT EXISTS ONLY")) {
+    } else if (writer->names && !word_list_has(keyword, "IF NOT EXISTS ONLY")) {
         writer->names = word[0] == '.' || writer->last[0] == '.' ||
                         (statement->table[0] == '\0' && token != TOKEN_SIGN);
         g_strlcat(statement->table, writer->names ? word : "",
@@ -235,23 +232,23 @@ put(Writer *writer, const char *keyword, const char *text, bool gap)
     Level *level = &writer->levels[MIN(writer->depth, DEPTH_MAX - 1)];
     size_t size;
 
-    if (reader_is_among(keyword, ") FROM WHERE RETURNING")) {
+    if (word_list_has(keyword, ") FROM WHERE RETURNING")) {
         end_list(out, level);
     } else if (keyword[0] == ',' && level->list > 0 && level->cut == 0 &&
                out->len > level->list + LIST_SIZE) {
         level->cut = out->len;
     }
     if ((gap || ends_with(out, ",")) && out->len > 0 && !ends_with(out, "(") &&
-        !reader_is_among(keyword, ", )")) {
+        !word_list_has(keyword, ", )")) {
         g_string_append_c(out, ' ');
     }
     if (writer->depth == 0 && writer->where == 0 &&
-        reader_is_among(keyword, "WHERE")) {
+        word_list_has(keyword, "WHERE")) {
         writer->where = out->len;
     }
     g_string_append(out, text);
-    if (reader_is_among(keyword, writer->values ? "SELECT RETURNING"
-                                                : "SELECT RETURNING SET")) {
+    if (word_list_has(keyword, writer->values ? "SELECT RETURNING"
+                                              : "SELECT RETURNING SET")) {
         level->list = out->len;
     } else if (keyword[0] == '(' && ++writer->depth < DEPTH_MAX) {
         level[1] = (Level){out->len - 1, writer->values ? 0 : out->len, 0};
@@ -279,7 +276,7 @@ is_generated(const Writer *writer, const char *word)
            (digits > 0 &&
             (strcasestr(word, "tmp") != NULL ||
              strcasestr(word, "temp_") != NULL ||
-             reader_is_among(
+             word_list_has(
                  writer->verb,
                  "PREPARE EXECUTE DEALLOCATE DECLARE FETCH MOVE CLOSE")));
 }
@@ -292,8 +289,8 @@ put_masked(Writer *writer, Token token, const char *word, bool gap)
     char masked[READER_NAME_SIZE] = "";
 
     if (token == TOKEN_VALUE ||
-        (reader_is_among(keyword, "NULL TRUE FALSE DEFAULT") &&
-         reader_is_among(writer->last, "( [ , = THEN ELSE"))) {
+        (word_list_has(keyword, "NULL TRUE FALSE DEFAULT") &&
+         word_list_has(writer->last, "( [ , = THEN ELSE"))) {
         if (ends_with(out, "?,")) {
             g_string_truncate(out, out->len - 1);
         } else {
@@ -301,9 +298,9 @@ put_masked(Writer *writer, Token token, const char *word, bool gap)
         }
     } else if (token != TOKEN_SIGN && ends_with(out, "?::")) {
         g_string_truncate(out, out->len - 2); /* NULL comes without a cast */
-    } else if (reader_is_among(writer->verb, "SAVEPOINT RELEASE ROLLBACK") &&
-               reader_is_among(writer->last, "SAVEPOINT RELEASE TO") &&
-               !reader_is_among(word, "SAVEPOINT")) {
+    } else if (word_list_has(writer->verb, "SAVEPOINT RELEASE ROLLBACK") &&
+               word_list_has(writer->last, "SAVEPOINT RELEASE TO") &&
+               !word_list_has(word, "SAVEPOINT")) {
         put(writer, "", "#", gap);
     } else if (is_generated(writer, word)) {
         reader_append_masked(masked, slice_text(word));
@@ -372,10 +369,10 @@ sql_statement_take(SqlStatement *statement, Slice *sql, bool mysql)
         (g_str_has_prefix(table, "pg_") ||
          strcasestr(table, "information_schema.") == table ||
          (table[0] == '\0' && !writer.calls &&
-          reader_is_among(writer.verb, "SELECT")))) {
+          word_list_has(writer.verb, "SELECT")))) {
         statement->role = READER_PREPARES;
     } else if (writer.may_write &&
-               reader_is_among(writer.verb, "SELECT WITH VALUES")) {
+               word_list_has(writer.verb, "SELECT WITH VALUES")) {
         statement->role = READER_WRITES;
     }
 }

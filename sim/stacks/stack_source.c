@@ -245,7 +245,7 @@ stack_source_json(World *world, const Scenario *scenario, NodeId host,
     g_autoptr(GPtrArray) files = g_ptr_array_new_with_free_func(g_free);
     g_autofree char *root = root_of(scenario->path);
     g_autofree char *service =
-        g_strdup_printf("/%s/", exchange_log_host(scenario, host));
+        g_strdup_printf("/%s/", scenario_host_name(scenario, host));
     Sources self = {world, host, service, root, files};
     g_autoptr(JsonBuilder) json = json_builder_begin_array(json_builder_new());
     g_autoptr(JsonNode) stack = NULL;

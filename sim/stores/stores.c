@@ -255,7 +255,7 @@ stores_read(World *world, const Scenario *scenario, const char *known,
     for (unsigned i = 0; i < scenario->group_count + (inside != 0); i++) {
         const ScenarioGroup *group =
             i < scenario->group_count ? &scenario->groups[i] : &client;
-        const char *name = exchange_log_host(scenario, group->first);
+        const char *name = scenario_host_name(scenario, group->first);
         g_autoptr(GString) out = g_string_new(NULL),
                            errors = g_string_new(NULL);
         g_autoptr(StoreRows) rows =

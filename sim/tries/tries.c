@@ -81,11 +81,10 @@ work_on(void *data, GByteArray *reply)
 
         /* Such a result must not replace the try's earlier row. */
         if (self->batch[i]->effort == TRY_PROVE
-                ? reader_is_among(json_read_text(row, "outcome"),
-                                  "error missed")
+                ? word_list_has(json_read_text(row, "outcome"), "error missed")
                 : self->progress.thorough &&
-                      !reader_is_among(json_read_text(row, "outcome"),
-                                       "bug suspect unconfirmed")) {
+                      !word_list_has(json_read_text(row, "outcome"),
+                                     "bug suspect unconfirmed")) {
             json_object_set_int_member(json_node_get_object(row), "needless",
                                        1);
         }

@@ -10,7 +10,7 @@
 
 #define REDIS_PORT 6379
 #define UNJUDGED   "no request of the tests was judged, because "
-#define HOST(id)   exchange_log_host(runs->scenario, id)
+#define HOST(id)   scenario_host_name(runs->scenario, id)
 
 JsonObject *
 try_limits_add(JsonArray *limits, const char *type, const char *service,

@@ -119,9 +119,9 @@ add_requests(Results *results, const TryRuns *runs, GError **error)
             "%Q, %Q, %u, %u)",
             (long long)all[i].key,
             (long long)(all[i].moments[0].at ?: all[i].moments[1].at),
-            all[i].route, exchange_log_host(runs->scenario, all[i].caller),
-            exchange_log_host(runs->scenario, all[i].service), all[i].statement,
-            all[i].times, faults[i]);
+            all[i].route, scenario_host_name(runs->scenario, all[i].caller),
+            scenario_host_name(runs->scenario, all[i].service),
+            all[i].statement, all[i].times, faults[i]);
     }
     return good;
 }

@@ -210,7 +210,7 @@ put_detail(GString *out, JsonNode *detail, unsigned folded_max)
     put_later(out, detail, with);
     for (unsigned i = 0; (one = item(detail, "tables", i)) != NULL; i++) {
         bool matters =
-            !reader_is_among(json_read_text(one, "verdict"), "done undone") ||
+            !word_list_has(json_read_text(one, "verdict"), "done undone") ||
             strstr(json_read_text(detail, "what"),
                    json_read_text(one, "table"));
 

@@ -80,7 +80,7 @@ by_routine(const Question *ask)
 {
     return as_log(ask,
                   ask->name[0] &&
-                      reader_is_among(ask->name, ask->base->evidence->routine),
+                      word_list_has(ask->name, ask->base->evidence->routine),
                   ask->one->wanted == 0);
 }
 

@@ -245,7 +245,7 @@ count_relapses(const TryCase *self)
     bool counts =
         first != NULL && self->claim == ANSWER_OTHER_STATUS && self->failed &&
         !self->evidence->outage &&
-        !(first->writes && reader_is_among(first->status, "302 401 403 404"));
+        !(first->writes && word_list_has(first->status, "302 401 403 404"));
     unsigned count = 0;
 
     for (size_t i = 0; counts && i < self->tried->n_later; i++) {

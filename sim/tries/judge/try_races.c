@@ -209,7 +209,7 @@ by_error(Race *self, unsigned index)
     TryCase *base = self->base;
     const TryAsked *got = response(base->tried, index),
                    *second = response(&self->orders[1 - index], index);
-    bool gone = !self->twins && reader_is_among(second->status, "404 410");
+    bool gone = !self->twins && word_list_has(second->status, "404 410");
     TrySymptom *symptom;
 
     if (!got->trouble || got->status[0] == '4' || base->ruling.n_symptoms > 0 ||
@@ -282,7 +282,7 @@ deletes(TryCase *self)
         removes |= self->ruling.tables.all[i]->wanted < 0;
     }
     return g_str_has_prefix(tried->answer->name, "DELETE ") ||
-           (removes && reader_is_among(self->after->retry->status, "401 404") &&
+           (removes && word_list_has(self->after->retry->status, "401 404") &&
             g_str_equal(tried->answer->content, tried->retry->content) &&
             !hands_out(self));
 }
@@ -501,7 +501,7 @@ rank_of_winners(const Race *self)
     TryCase *base = self->base;
     const TryAsked *refusal = base->after->retry;
 
-    if (!self->twins && !reader_is_among(refusal->status, "404 410")) {
+    if (!self->twins && !word_list_has(refusal->status, "404 410")) {
         return 72;
     }
     return hands_out(base) || g_str_equal(refusal->status, "412") ||
@@ -672,7 +672,7 @@ doubt_race(TryCase *self)
     const TryObservation *tried = self->tried;
     /* A token for one use keeps the second out. A lock only lets it wait. */
     bool refused = tried->retry != NULL &&
-                   reader_is_among(tried->retry->status, "401 419") &&
+                   word_list_has(tried->retry->status, "401 419") &&
                    try_case_is_refused(self, tried->retry);
     bool serial = false;
 

@@ -193,7 +193,7 @@ by_error(Restart *self, const TryAsked *got)
             ? !self->kept && call == NULL
             : !self->is_app || base->evidence->outage ||
                   got->status[0] != '5' ||
-                  reader_is_among(got->status, "502 503 504") ||
+                  word_list_has(got->status, "502 503 504") ||
                   (denial == NULL && !g_str_equal(got->service, self->host))) {
         return NULL;
     }
@@ -238,7 +238,7 @@ by_answers(Restart *self)
         }
         self->excused |= got->retry != NULL || got->trouble != usual->trouble;
         if (!g_str_equal(last->status, usual->status)) {
-            self->excused |= reader_is_among(last->status, LOGINS);
+            self->excused |= word_list_has(last->status, LOGINS);
             self->differs = got->name;
             break;
         }

@@ -47,8 +47,8 @@ key_of(const Jobs *self, NodeId caller, NodeId service, const char *name,
        const char *write, const char *route)
 {
     g_autofree char *text = g_strjoin(
-        "\n", exchange_log_host(self->scenario, caller),
-        exchange_log_host(self->scenario, service), name, write, route, NULL);
+        "\n", scenario_host_name(self->scenario, caller),
+        scenario_host_name(self->scenario, service), name, write, route, NULL);
 
     return GSIZE_TO_POINTER(hash_bytes(text, strlen(text), 0));
 }
@@ -323,7 +323,7 @@ add_job(Jobs *self, const Exchange *one, void *statement)
                                                    : 1)) {
         part = claim != NULL && claim->service == one->service &&
                        one->role != READER_READS &&
-                       (reader_is_among(one->protocol, "redis amqp") ||
+                       (word_list_has(one->protocol, "redis amqp") ||
                         g_str_equal((one->write ?: one)->target, claim->target))
                    ? BOOKKEEPING
                    : START;

@@ -247,8 +247,8 @@ score(const Call *own, const Exchange *held, const Call *other, TryPartner kind,
     if (other->turn == 0) {
         return (same ||
                 (other == own + 1 && g_str_equal(root->answer, "409"))) *
-               (2u * reader_is_among(root->answer, "402 409 410") +
-                reader_is_among(root->answer, "400 403 422"));
+               (2u * word_list_has(root->answer, "402 409 410") +
+                word_list_has(root->answer, "400 403 422"));
     }
     rank |= (unsigned)(own->has_login >= other->has_login) << 28;
     weight = conflict(own, held, other, kind, table);

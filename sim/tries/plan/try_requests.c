@@ -394,8 +394,8 @@ add(Listing *self, const Exchange *exchange)
     uint64_t statement;
     unsigned place;
 
-    key = hash_text(exchange_log_host(self->scenario, exchange->caller), key);
-    key = hash_text(exchange_log_host(self->scenario, exchange->service), key);
+    key = hash_text(scenario_host_name(self->scenario, exchange->caller), key);
+    key = hash_text(scenario_host_name(self->scenario, exchange->service), key);
     statement = key;
     if (root != NULL && request.role != READER_PREPARES) {
         unsigned occurrence = count(self, hash_pair(key, root->number));
@@ -644,10 +644,10 @@ try_requests_unseen(const World *world, const Scenario *scenario)
             (one->protocol[0] == '\0' ||
              (!one->readable && one->of_tests &&
               g_str_has_prefix(one->protocol, "http"))) &&
-            count(&self,
-                  hash_text(exchange_log_host(scenario, one->caller),
-                            hash_text(exchange_log_host(scenario, one->service),
-                                      unseen.port))) == 1) {
+            count(&self, hash_text(scenario_host_name(scenario, one->caller),
+                                   hash_text(scenario_host_name(scenario,
+                                                                one->service),
+                                             unseen.port))) == 1) {
             g_array_append_val(found, unseen);
         }
     }

@@ -87,7 +87,7 @@ doubt(Retest *self, const char *why, const char *more)
 static bool
 has_host(const Retest *self, JsonNode *old, const char *name, NodeId id)
 {
-    return has(old, name, exchange_log_host(self->runs->scenario, id));
+    return has(old, name, scenario_host_name(self->runs->scenario, id));
 }
 
 static bool
@@ -190,7 +190,7 @@ is_own(JsonNode *symptoms)
 static bool
 is_class(JsonNode *symptom, const char *classes)
 {
-    return reader_is_among(json_read_text(symptom, "class"), classes);
+    return word_list_has(json_read_text(symptom, "class"), classes);
 }
 
 /* Returns true for a 5xx that only a race causes. */

@@ -49,7 +49,7 @@ exchange_at(const Look *self, unsigned index)
 static inline const char *
 name_of(const Look *self, NodeId id)
 {
-    return exchange_log_host(self->watch.scenario, id);
+    return scenario_host_name(self->watch.scenario, id);
 }
 
 /* At a gate, the statements of fixtures and assertions do not count. */

@@ -41,7 +41,7 @@ fit_of(JsonNode *finding, JsonNode *exchange)
                !has(exchange, "fault", "");
     }
     return 2 * ((strcasestr(name, word + 1) != NULL) +
-                reader_is_among(word + 1, name)) +
+                word_list_has(word + 1, name)) +
            (strcasestr(name, "INSERT") == name &&
             strstr(json_read_text(finding, "what"), " gains ") != NULL);
 }
@@ -312,7 +312,7 @@ try_lines_add(TryRuns *runs, JsonNode *finding)
     JsonNode *story =
         json_read_member(json_read_member(finding, "with"), "exchanges");
     JsonNode *write =
-        reader_is_among(json_read_text(finding, "class"), "twins again pairs")
+        word_list_has(json_read_text(finding, "class"), "twins again pairs")
             ? write_of(finding, story)
             : NULL;
     JsonNode *read = write != NULL ? read_of(finding, story, write) : NULL;

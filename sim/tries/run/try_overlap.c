@@ -81,7 +81,7 @@ knock(Overlap *self, const char *method)
         watch->world, watch->asked,
         slice_text(try_record_text(
             watch->arena, "%s /seedbed HTTP/1.1\r\nHost: %s\r\n\r\n", method,
-            exchange_log_host(watch->scenario, watch->asked->service))));
+            scenario_host_name(watch->scenario, watch->asked->service))));
     try_watch_until(watch, watch->now + SIM_S / 5, has_ended, &third);
     return has_ended(&third) && watch->asked->end == EXCHANGE_WAITS;
 }
@@ -96,7 +96,7 @@ is_void(const Overlap *self)
     return first->overlapped ||
            (first->from.thread != 0 &&
             (second->end != EXCHANGE_ANSWERED ||
-             (reader_is_among(second->answer, "302 303 403 404 500") &&
+             (word_list_has(second->answer, "302 303 403 404 500") &&
               !has_followed(self))));
 }
 

@@ -276,7 +276,7 @@ add_failures(const TryRuns *runs, Arena *arena, uint64_t key, bool early,
         failure->name =
             failure->is_test
                 ? failure->kind
-                : (char *)exchange_log_host(runs->scenario, one->node);
+                : (char *)scenario_host_name(runs->scenario, one->node);
         failure->message =
             try_record_text(arena, "%s", text + strspn(text, ": "));
         failure->signature = arena_alloc(arena, SIGNATURE_SIZE);

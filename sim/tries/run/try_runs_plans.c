@@ -30,7 +30,7 @@ aim(Plan *plan, const TryRuns *runs, Fault line, NodeId caller, NodeId service,
         "%c%u", caller > runs->scenario->node_count ? 'c' : 'n', caller);
     g_autofree char *point = g_strdup_printf(
         "request %s %s",
-        service != 0 ? exchange_log_host(runs->scenario, service) : "*", name);
+        service != 0 ? scenario_host_name(runs->scenario, service) : "*", name);
 
     line.at -= runs->baseline.plan_origin;
     line.nodes = caller != 0 ? host : (char *)"clients";
@@ -151,7 +151,7 @@ add_restart(Plan *plan, const TryRuns *runs, const Try *try, bool tried,
     SimTime grace = MAX(group->command.stop_grace, SCENARIO_CONTAINER_GRACE);
     SimTime hold = calm + resting[patient] + grace +
                    MIN(runs->base, patient ? SIM_NEVER : QUICK_START_MAX);
-    char *host = (char *)exchange_log_host(runs->scenario, id);
+    char *host = (char *)scenario_host_name(runs->scenario, id);
     Fault line = {0, FAULT_STOP, at + calm, try->fault->duration,
                   .nodes = host};
 

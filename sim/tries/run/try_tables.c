@@ -93,7 +93,7 @@ add_message(Arena *arena, GTree *tables, SimTime date, const char *service,
         table->recent = !one->publishes || strcmp(one->protocol, "smtp") == 0;
         table->listed = true;
         table->messages = !is_document(one);
-        table->queue = !reader_is_among(one->protocol, "http http2 smtp");
+        table->queue = !word_list_has(one->protocol, "http http2 smtp");
         g_tree_insert(tables, name, table);
     }
     if (table->count++ < MESSAGES_MAX) {
@@ -168,7 +168,7 @@ add_messages(Arena *arena, GTree *tables, const GPtrArray *all,
 
         if (!left_out[i]) {
             add_message(arena, tables, date,
-                        exchange_log_host(scenario, one->service), one);
+                        scenario_host_name(scenario, one->service), one);
         }
     }
 }

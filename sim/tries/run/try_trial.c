@@ -39,9 +39,9 @@ evidence_of(const TryRuns *runs, const Try *try)
     unsigned partner = try->late != NULL ? try->late->rival : try->partner;
 
     evidence.caller =
-        (char *)exchange_log_host(runs->scenario, request->caller);
+        (char *)scenario_host_name(runs->scenario, request->caller);
     evidence.service =
-        (char *)exchange_log_host(runs->scenario, request->service);
+        (char *)scenario_host_name(runs->scenario, request->service);
     evidence.method = try->fault->method;
     evidence.route =
         (char *)(try->fault->kind == FAULT_STOP ? "" : moment->cause);
@@ -496,8 +496,8 @@ add_memo(const Trial *self, JsonObject *memory, JsonObject *row,
             json_object_set_string_member(
                 memo,
                 key_of(self, ruling->n_symptoms == 0 ||
-                                 reader_is_among(ruling->symptoms[0]->class_,
-                                                 "wrong-content wrong-later")),
+                                 word_list_has(ruling->symptoms[0]->class_,
+                                               "wrong-content wrong-later")),
                 text);
         }
         if (self->glimpse != NULL) {

@@ -24,7 +24,7 @@
 static char *
 name_of(const TryWatch *self, NodeId id)
 {
-    return (char *)exchange_log_host(self->scenario, id);
+    return (char *)scenario_host_name(self->scenario, id);
 }
 
 static void
@@ -426,7 +426,7 @@ try_watch_uses(TryWatch *watch, unsigned first)
             call->statement = (char *)one->name;
             call->first = asked;
             call->pushed = one->end == EXCHANGE_PUSHED;
-            call->has_schema = !reader_is_among(one->protocol, "redis amqp");
+            call->has_schema = !word_list_has(one->protocol, "redis amqp");
             if (!one->of_tests || !g_str_has_prefix(one->protocol, "http")) {
                 TRY_RECORD_ADD(watch->arena, seen, uses, call);
             }
