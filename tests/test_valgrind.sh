@@ -31,6 +31,9 @@ check() {
         >"$folder/said" 2>&1 || code=$?
     # A short run cannot do all that the whole scenario expects, but nothing
     # wrong. What a node's process did wrong is in its own log only.
+    if [ $code = 2 ] && grep -q 'has not finished: it has not begun' "$folder/said"; then
+        code=0
+    fi
     if [ $code -gt 0 ] || cat "$folder"/*.log | grep -q '^==.*[^ ]'; then
         echo "test_valgrind: $name $*: exit code $code"
         cat "$folder"/*.log "$folder/said" | head -n 60
