@@ -487,6 +487,25 @@ status_of(const TryAsked *asked)
     return asked->status[0] != '\0' ? asked->status : "no answer";
 }
 
+/* Returns true if the failed request has only taken a serial number. */
+static bool
+skips_number(const TryCase *self)
+{
+    bool only = true;
+
+    for (size_t i = 0; i < self->ruling.tables.n_all; i++) {
+        const TryDifference *one = self->ruling.tables.all[i];
+        g_autoptr(GTree) columns =
+            try_state_columns(&one->with, &(TryChange){0}, NULL);
+
+        only &= one->got == 0;
+        TRY_STATE_EACH (at, columns) {
+            only &= try_excuses_match(TRY_EXCUSE_SEQUENCE, g_tree_node_key(at));
+        }
+    }
+    return only;
+}
+
 /* The retry has not helped. It is @blocked if it gets a refusal that a second
  * request never gets. */
 static void
@@ -550,8 +569,9 @@ add_unrepaired(TryCase *self, const Remains *remains,
         TRY_CASE_ADD(self, symptom, notes, "the answer to %s then differs",
                      shows->name);
     }
-    if (!symptom->destroys && !refused && wrong != NULL && wrong->is_side &&
-        wrong->excuse == TRY_EXCUSE_NONE) {
+    if (!symptom->destroys && !refused && wrong != NULL &&
+        ((wrong->is_side && wrong->excuse == TRY_EXCUSE_NONE) ||
+         (cause.half && wrong->fate == TRY_VALUES && skips_number(self)))) {
         symptom->rank = TRY_ROUGH_RETRY;
     } else if (wrong == NULL && !remains->lacks && remains->done != NULL &&
                remains->extra == NULL &&

@@ -15,7 +15,9 @@
     "(?is)(set-cookie: "                                                       \
     "(?![^=]*([cx]srf|flash|messages))[^;\\n]*|\":\\s*\"[\\w.+/"               \
     "=-]{20,}\")(*SKIP)(*FAIL)|."
-#define DELETION "(?i)^DELETE |/(delete|destroy|remove|(log|sign).?out)\\b"
+/* Such a request may end its own login, but it spends no token for one use. */
+#define NO_LOGIN                                                               \
+    "(?i)^(DELETE|PUT|PATCH) |/(delete|destroy|remove|(log|sign).?out)\\b"
 
 /* In each run, `answer` is the response to the held request, A, and `retry`
  * that to the other, B. */
@@ -268,7 +270,7 @@ hands_out(TryCase *self)
             -1, 0, "", 0, NULL);
     }
     return g_strcmp0(tokens[0], tokens[1]) != 0 &&
-           !pattern_matches(DELETION "|^(PUT|PATCH) ", self->evidence->route);
+           !pattern_matches(NO_LOGIN, self->evidence->route);
 }
 
 /* A token for one use is deleted, too, but its user gets something for it. */
@@ -508,7 +510,7 @@ rank_of_winners(const Race *self)
                    (self->twins &&
                     g_str_equal(base->tried->answer->status, "201") &&
                     g_str_equal(base->tried->retry->status, "201")) ||
-                   (!pattern_matches(DELETION, base->evidence->route) &&
+                   (!pattern_matches(NO_LOGIN, base->evidence->route) &&
                     (g_str_equal(refusal->status, "401") ||
                      pattern_matches("(?i)(log|sign).?in", refusal->location)))
                ? 35

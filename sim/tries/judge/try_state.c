@@ -16,6 +16,9 @@
     "((?<!" TOKEN_LETTER ")(?=" TOKEN_LETTER                                   \
     "*(?:\\d[a-zA-Z]|(?:[a-z][A-Z]\\w*){4}))" TOKEN_LETTER                     \
     "{8,}|\\d+\\.\\d{9,})|[[:alnum:]]+"
+/* Its letters and digits are mixed as in no name, not even in camel case. */
+#define CODE                                                                   \
+    "^(?=.*(\\d[a-zA-Z]|[A-Z]{2}[a-z]|[a-z][A-Z](?![a-z])))[\\w+/-]{5,}=*$"
 
 static const TryTable *
 table_of(const TryState *state, const char *name)
@@ -169,6 +172,49 @@ count_fields(GTree *ids, const TryChange *change, GTree *tally, int sign)
     }
 }
 
+/* Returns the value of @column if only one row with @sign has it, or NULL. The
+ * caller owns it. */
+static char *
+value_of(const TryChange *change, char sign, const char *column)
+{
+    g_autofree char *field = g_strdup_printf("\t%s=", column);
+    const char *value = NULL;
+    unsigned count = 0;
+
+    for (size_t i = 0; !change->summed && i < change->n_rows; i++) {
+        const char *at = strstr(change->rows[i], field);
+
+        if (at != NULL && change->rows[i][0] == sign) {
+            value = at + strlen(field);
+            count++;
+        }
+    }
+    return count == 1 && strcspn(value, "\t") <= 40
+               ? g_strndup(value, strcspn(value, "\t"))
+               : NULL;
+}
+
+/* TOKEN misses short codes, and others by chance. Two new values are random,
+ * too, if they have one length and little in common, and one is no word. */
+static bool
+is_drawn(const TryChange *one, const TryChange *other, const char *column)
+{
+    g_autofree char *a = value_of(one, '+', column),
+                    *b = value_of(other, '+', column);
+    g_autofree char *old = value_of(one, '-', column);
+    size_t equal = 0;
+
+    if (a == NULL || b == NULL || strlen(a) != strlen(b) ||
+        g_strcmp0(a, old) == 0 || g_strcmp0(b, old) == 0) {
+        return false;
+    }
+    for (size_t i = 0; a[i] != '\0'; i++) {
+        equal += a[i] == b[i];
+    }
+    return 3 * equal < strlen(a) &&
+           (pattern_matches(CODE, a) || pattern_matches(CODE, b));
+}
+
 GTree *
 try_state_columns(const TryChange *one, const TryChange *other, GTree *ids)
 {
@@ -181,7 +227,10 @@ try_state_columns(const TryChange *one, const TryChange *other, GTree *ids)
         const char *field = g_tree_node_key(at);
         g_autofree char *column = g_strndup(field, strcspn(field, "="));
 
-        tally_add(columns, strchr(field, '=') != NULL ? column : "value", 1);
+        if (!is_drawn(one, other, column)) {
+            tally_add(columns, strchr(field, '=') != NULL ? column : "value",
+                      1);
+        }
     }
     return columns;
 }
@@ -236,27 +285,6 @@ shown_rows(Arena *arena, const TryChange *change, char ***rows)
                                try_record_text(arena, "%s", row->str));
     }
     return count;
-}
-
-/* Returns the value of @column if only one row with @sign has it, or NULL. */
-static const char *
-value_of(Arena *arena, const TryChange *change, char sign, const char *column)
-{
-    const char *field = try_record_text(arena, "\t%s=", column), *value = NULL;
-    unsigned count = 0;
-
-    for (size_t i = 0; !change->summed && i < change->n_rows; i++) {
-        const char *at = strstr(change->rows[i], field);
-
-        if (at != NULL && change->rows[i][0] == sign) {
-            value = at + strlen(field);
-            count++;
-        }
-    }
-    return count == 1 && strcspn(value, "\t") <= 40
-               ? try_record_text(arena, "%.*s", (int)strcspn(value, "\t"),
-                                 value)
-               : NULL;
 }
 
 void
@@ -386,16 +414,16 @@ try_state_words(Arena *arena, const TryDifference *one)
 
     g_assert(one->fate != TRY_DONE);
     if (got == wanted && (one->fate & (TRY_VALUES | TRY_EXTRA)) != 0) {
-        const char *values[] = {
+        g_autofree char *usual =
             one->without.size > 0
-                ? value_of(arena, &one->without, '+', shown->columns[0])
-                : value_of(arena, &one->with, '-', shown->columns[0]),
-            value_of(arena, &one->with, '+', shown->columns[0])};
+                ? value_of(&one->without, '+', shown->columns[0])
+                : value_of(&one->with, '-', shown->columns[0]);
+        g_autofree char *now = value_of(&one->with, '+', shown->columns[0]);
 
-        return values[0] != NULL && values[1] != NULL
+        return usual != NULL && now != NULL
                    ? try_record_text(arena, "%s has %s=%s instead of %s",
-                                     shown->table, shown->columns[0], values[1],
-                                     values[0])
+                                     shown->table, shown->columns[0], now,
+                                     usual)
                    : try_record_text(arena, "%s has another `%s`", shown->table,
                                      shown->columns[0]);
     }

@@ -9,7 +9,9 @@ from lean import beside, connect, leave, listen
 
 CALLS = os.environ["ROUTE"].split()
 dropped = []
-SCHEMA = """CREATE TABLE shows AS SELECT 7 id, 1 free, 1 attempts_left, 0 failed_logins, 0 version, 0 cents, 0 a, 0 b, 0 history;
+codes, states = ["Uzq0o", "tFjLS"], ["InReview", "Approved"]
+SCHEMA = """CREATE TABLE shows AS SELECT 7 id, 1 free, 1 attempts_left, 0 failed_logins, 0 version, 0 cents, 0 a, 0 b, 0 history,
+    0 label_id, ''::text note;
     CREATE TABLE folders (name text PRIMARY KEY); CREATE TABLE pulse AS SELECT 0 beat;""" + "".join(
     f"CREATE TABLE {name} (id serial, what text);" for name in "tickets event_tickets audit_log refunds visits".split())
 
@@ -105,6 +107,11 @@ ROUTES = {
     "tip": lambda: ROUTES["ack"]() == 200 and sql("UPDATE pulse SET beat = beat + 1") and 200 or 200,
     "trace": lambda: put("history = history + 1") and add("tickets"),
     "debit": lambda: put("cents = cents + 1") and add("tickets"),
+    "code": lambda: put(f"free = 0, note = '{codes.pop()}'") if get("free") else 200,
+    "state": lambda: put(f"free = 0, note = '{states.pop()}'") if get("free") else 200,
+    "label": lambda: put("label_id = label_id + 1") and add("tickets", get("label_id")),
+    "enter": lambda: put("free = 0") if get("free") else 401,
+    "password": lambda: ROUTES["enter"](),
     "logged": lambda: add("audit_log") and add("tickets"),
     "counted": lambda: attempt(lambda: add("tickets"), lambda: put("failed_logins = 1") and add("tickets")),
     "pulse": lambda: attempt(lambda: add("tickets"), lambda: time.sleep(20) or add("tickets")),
@@ -130,6 +137,7 @@ time.sleep(10)
 for call in CALLS:
     with connect("api", 80) as api:
         key = "Webhook-Id: a\r\n" * (call == "paid")
-        api.sendall(f"POST /{call} HTTP/1.1\r\n{key}Content-Length: 0\r\n\r\n".encode())
+        method = "PUT" if call == "password" else "POST"
+        api.sendall(f"{method} /{call} HTTP/1.1\r\n{key}Content-Length: 0\r\n\r\n".encode())
         assert api.recv(99)[9] in b"234"
 leave()
