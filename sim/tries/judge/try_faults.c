@@ -252,6 +252,12 @@ count_relapses(const TryCase *self)
         const TryAsked *got = self->tried->later[i];
         const TryAsked *usual = try_record_twin(self->tried, i, self->after);
 
+        /* A repeated request has no twin, so its last usual response counts. */
+        for (size_t k = 0; got->polls && k < self->after->n_later; k++) {
+            usual = self->after->later[k]->hash == got->hash
+                        ? self->after->later[k]
+                        : usual;
+        }
         count += usual != NULL && usual->hash == got->hash &&
                  strcmp(got->status, first->status) == 0 &&
                  strcmp(got->status, usual->status) != 0;

@@ -494,27 +494,37 @@ stale_read(const TryCase *self, const TryObservation *seen,
     return NULL;
 }
 
-/* Two successes with the right data do harm if both pass a login for one use,
- * or if different requests are promised the same thing. If twins both create
- * one thing or pass one precondition, only their equal bodies hide a loss. */
-static int
-rank_of_winners(const Race *self)
+/* Says why two successes do harm although the data is right, or returns NULL.
+ * If twins both create one thing or pass one precondition, only their equal
+ * bodies hide a loss. */
+static const char *
+harm_of_winners(const Race *self)
 {
     TryCase *base = self->base;
     const TryAsked *refusal = base->after->retry;
+    bool gone = word_list_has(refusal->status, "404 410");
 
-    if (!self->twins && !word_list_has(refusal->status, "404 410")) {
-        return 72;
+    if (!self->twins && !gone) {
+        return "two different requests are promised the same thing";
     }
-    return hands_out(base) || g_str_equal(refusal->status, "412") ||
-                   (self->twins &&
-                    g_str_equal(base->tried->answer->status, "201") &&
-                    g_str_equal(base->tried->retry->status, "201")) ||
-                   (!pattern_matches(NO_LOGIN, base->evidence->route) &&
-                    (g_str_equal(refusal->status, "401") ||
-                     pattern_matches("(?i)(log|sign).?in", refusal->location)))
-               ? 35
-               : TRY_ROUGH_BOTH_WIN;
+    for (size_t i = 0; !gone && i < base->ruling.tables.n_all; i++) {
+        if (try_state_spends(&base->ruling.tables.all[i]->with)) {
+            return "an amount is deducted only once for both";
+        }
+    }
+    if (hands_out(base)) {
+        return "each gets a token or a cookie of its own";
+    }
+    if (g_str_equal(refusal->status, "412") ||
+        (self->twins && g_str_equal(base->tried->answer->status, "201") &&
+         g_str_equal(base->tried->retry->status, "201"))) {
+        return "with different bodies, one acknowledged write would be lost";
+    }
+    return !pattern_matches(NO_LOGIN, base->evidence->route) &&
+                   (g_str_equal(refusal->status, "401") ||
+                    pattern_matches("(?i)(log|sign).?in", refusal->location))
+               ? "both pass a login for one use"
+               : NULL;
 }
 
 static void
@@ -525,7 +535,16 @@ by_responses(const Race *self)
 
     if (have_both_won(self)) {
         if (!EXCUSED(base, DELETED_TWICE, deletes(base), NULL)) {
-            add_older(self, add(base, NULL, BOTH_WIN, rank_of_winners(self)));
+            const char *harm = harm_of_winners(self);
+            TrySymptom *symptom = add(base, NULL, BOTH_WIN,
+                                      harm == NULL  ? TRY_ROUGH_BOTH_WIN
+                                      : self->twins ? 35
+                                                    : 72);
+
+            add_older(self, symptom);
+            if (harm != NULL) {
+                TRY_CASE_ADD(base, symptom, notes, "%s", harm);
+            }
         }
     } else if (!self->fits[0] && !self->fits[1] &&
                (self->lost[0] || self->lost[1])) {

@@ -235,6 +235,22 @@ try_state_columns(const TryChange *one, const TryChange *other, GTree *ids)
     return columns;
 }
 
+bool
+try_state_spends(const TryChange *change)
+{
+    g_autoptr(GTree) columns = try_state_columns(change, &(TryChange){0}, NULL);
+    bool falls = false;
+
+    TRY_STATE_EACH (at, columns) {
+        g_autofree char *old = value_of(change, '-', g_tree_node_key(at));
+        g_autofree char *now = value_of(change, '+', g_tree_node_key(at));
+
+        falls |= old && now && pattern_matches("^[\\d.]+$", now) &&
+                 g_ascii_strtod(old, NULL) > MAX(g_ascii_strtod(now, NULL), 1);
+    }
+    return falls;
+}
+
 GTree *
 try_state_varying(Arena *arena, const TryStates *states, const char *table,
                   GTree *ids)

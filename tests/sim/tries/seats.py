@@ -11,7 +11,7 @@ CALLS = os.environ["ROUTE"].split()
 dropped = []
 codes, states = ["Uzq0o", "tFjLS"], ["InReview", "Approved"]
 SCHEMA = """CREATE TABLE shows AS SELECT 7 id, 1 free, 1 attempts_left, 0 failed_logins, 0 version, 0 cents, 0 a, 0 b, 0 history,
-    0 label_id, ''::text note;
+    100 balance, 0 label_id, ''::text note;
     CREATE TABLE folders (name text PRIMARY KEY); CREATE TABLE pulse AS SELECT 0 beat;""" + "".join(
     f"CREATE TABLE {name} (id serial, what text);" for name in "tickets event_tickets audit_log refunds visits".split())
 
@@ -112,6 +112,9 @@ ROUTES = {
     "label": lambda: put("label_id = label_id + 1") and add("tickets", get("label_id")),
     "enter": lambda: put("free = 0") if get("free") else 401,
     "password": lambda: ROUTES["enter"](),
+    "withdraw": lambda: put("balance = 0") if get("balance") else 402,
+    "sulk": lambda: 422 if dropped else attempt(lambda: get("free") and 200, lambda: dropped.append(1) or 422),
+    "grumble": lambda: attempt(lambda: get("free") and 200, lambda: 422),
     "logged": lambda: add("audit_log") and add("tickets"),
     "counted": lambda: attempt(lambda: add("tickets"), lambda: put("failed_logins = 1") and add("tickets")),
     "pulse": lambda: attempt(lambda: add("tickets"), lambda: time.sleep(20) or add("tickets")),
@@ -137,7 +140,7 @@ time.sleep(10)
 for call in CALLS:
     with connect("api", 80) as api:
         key = "Webhook-Id: a\r\n" * (call == "paid")
-        method = "PUT" if call == "password" else "POST"
+        method = {"password": "PUT", "sulk": "GET", "grumble": "GET"}.get(call, "POST")
         api.sendall(f"{method} /{call} HTTP/1.1\r\n{key}Content-Length: 0\r\n\r\n".encode())
         assert api.recv(99)[9] in b"234"
 leave()
