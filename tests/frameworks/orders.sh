@@ -40,9 +40,9 @@ finds_and_fixes() {
     tested 0 --strict --set clients.0.variables.FIXED=1
 }
 
-# COMMAND REASON
+# COMMAND REASON: without the hook nothing is judged, so there is no verdict.
 steps_aside() {
     orders "$1"
-    tested 0
+    tested 2
     says "$2"
 }
