@@ -126,11 +126,13 @@ take_kind(Findings *findings, sqlite3_stmt *row)
     g_auto(GStrv) parts = json_read_texts(open, "parts");
     g_autofree char *entry = known_failures_entry_at(
         results_column(row, 1),
-        results_column(row, 2)[0] == '\0' ? NULL : routes, parts,
+        results_column(row, 2)[0] == '\0' ? NULL : routes, parts, NUMBER(4),
         findings->part->run.seed);
 
     g_assert(one != NULL);
-    g_ptr_array_add(one->kinds, (char *)TEXT(1));
+    if (!has_text(one->kinds, results_column(row, 1))) {
+        g_ptr_array_add(one->kinds, (char *)TEXT(1));
+    }
     g_string_append(one->entries, entry && routes[0] ? entry : "");
 }
 
@@ -317,11 +319,12 @@ static const Query queries[] = {
     {take_kind, RESULTS_SYMPTOMS
      "SELECT example, kind, class, json_object('routes',"
      "  json_group_array(DISTINCT route) FILTER (WHERE counts), 'parts',"
-     "  json_group_array(DISTINCT part) FILTER (WHERE counts)) FROM (SELECT"
+     "  json_group_array(DISTINCT part) FILTER (WHERE counts)), rough"
+     "  FROM (SELECT symptoms.rank < 0 AS rough,"
      "  examples.kind AS example, symptoms.kind, symptoms.class, "
      "symptoms.route, symptoms.part,"
      "  " COUNTS " AS counts FROM symptoms CROSS JOIN examples USING(finding)"
-     "  ORDER BY 2, 4, 5) GROUP BY kind ORDER BY kind"},
+     "  ORDER BY 2, 4, 5) GROUP BY kind, rough ORDER BY kind, rough"},
     {take_also, RESULTS_SYMPTOMS
      "SELECT examples.kind, min(symptoms.what)"
      "  FROM symptoms CROSS JOIN examples USING(finding) WHERE " COUNTS

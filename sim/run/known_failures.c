@@ -116,6 +116,13 @@ read_key(KnownFailures *known, const YamlNode *node, KnownFailure *entry,
                 {"routes", NULL, NULL},
                 {"parts", NULL, NULL}};
 
+    if (g_str_equal(node->key, "level")) {
+        known->hash =
+            hash_pair(known->hash, known->count << 8 | G_N_ELEMENTS(keys));
+        entry->is_rough =
+            node->kind == YAML_KIND_SCALAR && g_str_equal(node->text, "rough");
+        return entry->is_rough || refuse(node, "the word rough", error);
+    }
     for (unsigned i = 0; i < G_N_ELEMENTS(keys); i++) {
         if (g_str_equal(node->key, keys[i].key)) {
             known->hash = hash_pair(known->hash, known->count << 8 | i);
@@ -128,7 +135,7 @@ read_key(KnownFailures *known, const YamlNode *node, KnownFailure *entry,
     }
     return refuse(node,
                   "only the keys kind, reason, name, scenario, routes, "
-                  "parts, message, log and unless",
+                  "parts, level, message, log and unless",
                   error);
 }
 
@@ -288,6 +295,7 @@ known_failures_match(const KnownFailure *entry, const char *signature,
 
     return (signature_alike(kind, found, false) ||
             signature_was_exit(kind, found)) &&
+           (!entry->is_rough || route != NULL) &&
            (entry->routes == NULL || anywhere ||
             (place != NULL && g_ptr_array_find_with_equal_func(
                                   entry->routes, place, g_str_equal, NULL))) &&
@@ -330,7 +338,7 @@ known_failures_match_symptom(const KnownFailure *entry,
         old.part = "";
         found |= count == 2 && fits(entry, &old);
     }
-    return found;
+    return found && (symptom->is_rough || !entry->is_rough);
 }
 
 bool
@@ -343,7 +351,7 @@ known_failures_match_log(const KnownFailure *entry, const char *log)
 char *
 known_failures_entry(const char *signature, uint64_t seed)
 {
-    return known_failures_entry_at(signature, NULL, NULL, seed);
+    return known_failures_entry_at(signature, NULL, NULL, false, seed);
 }
 
 static void
@@ -358,7 +366,7 @@ append_list(GString *text, const char *head, char **items)
 
 char *
 known_failures_entry_at(const char *signature, char **routes, char **parts,
-                        uint64_t seed)
+                        bool is_rough, uint64_t seed)
 {
     g_autofree char *plain = signature_without_cause(signature);
     g_autofree char *kind = normalized(plain);
@@ -373,6 +381,7 @@ known_failures_entry_at(const char *signature, char **routes, char **parts,
     if (parts != NULL && parts[0] != NULL && (*parts[0] || parts[1] != NULL)) {
         append_list(text, "\n  parts: [", parts);
     }
+    g_string_append(text, is_rough ? "\n  level: rough" : "");
     g_string_append_printf(
         text, "\n  reason: \"not fixed yet; found with seed %" PRIu64 "\"\n",
         seed);

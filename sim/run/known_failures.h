@@ -18,6 +18,7 @@ typedef struct KnownFailure {
     const char *kind, *scenario;       /* NULL: any */
     GPtrArray *message, *log, *unless; /* of GRegex; may be empty */
     GPtrArray *routes, *parts;         /* of texts; NULL: any */
+    bool is_rough;                     /* accepts only rough edges */
 } KnownFailure;
 
 typedef struct KnownFailures {
@@ -31,6 +32,7 @@ typedef struct KnownFailures {
 typedef struct KnownSymptom {
     const char *kind, *what, *cause, *route, *part;
     char **was; /* ended by NULL; see TrySymptom.was */
+    bool is_rough;
 } KnownSymptom;
 
 /* Returns the default file for the scenario or Compose file @path, whether or
@@ -61,8 +63,8 @@ bool known_failures_match_log(const KnownFailure *entry, const char *log);
  * if no entry can accept that kind. The caller owns the text. */
 char *known_failures_entry(const char *signature, uint64_t seed);
 /* Like known_failures_entry(), but only for @routes and @parts, which may be
- * NULL. */
+ * NULL. If @is_rough, the entry accepts only rough edges. */
 char *known_failures_entry_at(const char *signature, char **routes,
-                              char **parts, uint64_t seed);
+                              char **parts, bool is_rough, uint64_t seed);
 
 #endif

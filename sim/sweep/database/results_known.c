@@ -85,9 +85,15 @@ accepts(sqlite3_context *context, int count, sqlite3_value **values)
     const KnownFailures *known = sqlite3_user_data(context);
     unsigned at = (unsigned)sqlite3_value_int(values[0]) - 1;
     g_auto(GStrv) was = g_strsplit(TEXT(6), "\1", -1);
-    KnownSymptom one = {TEXT(1), TEXT(2), TEXT(3), TEXT(4), TEXT(5), was};
+    KnownSymptom one = {TEXT(1),
+                        TEXT(2),
+                        TEXT(3),
+                        TEXT(4),
+                        TEXT(5),
+                        was,
+                        sqlite3_value_int(values[7]) < 0};
 
-    g_assert(count == 7 && known != NULL && at < known->count);
+    g_assert(count == 8 && known != NULL && at < known->count);
     sqlite3_result_int(context,
                        known_failures_match_symptom(&known->entries[at], &one));
 }
@@ -95,13 +101,13 @@ accepts(sqlite3_context *context, int count, sqlite3_value **values)
 #define ACCEPTS                                                                \
     " known_entries AS known WHERE accepts(known.entry, kind, what, cause,"    \
     "  route, part, (SELECT group_concat(value, char(1)) FROM "                \
-    "json_each(was)))"
+    "json_each(was)), rank)"
 
 bool
 results_known_match_tries(Results *results, const KnownFailures *known,
                           GError **error)
 {
-    sqlite3_create_function(results->database, "accepts", 7,
+    sqlite3_create_function(results->database, "accepts", 8,
                             SQLITE_UTF8 | SQLITE_DIRECTONLY, (void *)known,
                             accepts, NULL, NULL);
     return results_execute(

@@ -137,9 +137,10 @@ try_trial_accepts(const TryRuns *runs, JsonNode *symptom, const char *route)
     const KnownFailures *known = runs->options.known;
     g_auto(GStrv) was = json_read_texts(symptom, "was");
     KnownSymptom one = {
-        json_read_text(symptom, "kind"),  json_read_text(symptom, "what"),
-        json_read_text(symptom, "cause"), route,
-        json_read_text(symptom, "part"),  was};
+        json_read_text(symptom, "kind"),      json_read_text(symptom, "what"),
+        json_read_text(symptom, "cause"),     route,
+        json_read_text(symptom, "part"),      was,
+        json_read_number(symptom, "rank") < 0};
 
     for (unsigned i = 0; known != NULL && i < known->count; i++) {
         if (known_failures_match_symptom(&known->entries[i], &one) &&

@@ -87,6 +87,8 @@ for line in ' 1 bug, 0 suspects' '^BUG +db a$' 'at db SELECT FROM notes$' '^roug
 says_not slight
 cp judged/summary.json stdout
 json suspects=2 rough_edges=2
+entries judged | tr -d '\n' >stdout
+says '"/x"]  reason.*"/y"]  level: rough'
 changed 1 "$harmless $(symptom lost 'db 0eaf4efb-14da-499e-85ae-6b65f0b66a9c.a' /x)"
 says '^VIOLATED  1 bug' && says '^BUG +lost db a$'
 noted=$(symptom lost a /x '{"signature": "test: t", "notes": ["it gets 409"]}')
@@ -113,6 +115,11 @@ junit "$suspects" 0 "$bugs"
 try 0 --resume --known known.yaml
 says 'gone <- did not occur'
 says '<- not fixed yet'
+sed '/routes:/a\  level: rough' known.yaml >rough.yaml
+try 1 --resume --known rough.yaml
+sed -i s/rough/bug/ rough.yaml
+try 254 --known rough.yaml
+refused 'expected the word rough'
 sed -i '/routes:/s,/note,/other,' known.yaml
 try 1 --resume --known known.yaml
 for routes in '[]' '' '[[a]]'; do
