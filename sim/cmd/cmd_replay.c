@@ -420,7 +420,9 @@ say_finding(const Replay *replay)
     g_autoptr(JsonNode) root =
         json_text_load_in(replay->folder->path, CAPSULE_FINDING);
     g_autofree char *text = g_strdup_printf(
-        "%s: %s %s", json_read_text(root, "level"),
+        "%s: %s %s",
+        json_read_number(root, "rank") < 0 ? "rough edge"
+                                           : json_read_text(root, "level"),
         json_read_text(root, "what"), json_read_text(root, "cause"));
     g_autofree char *line = one_line(text);
 

@@ -47,6 +47,8 @@ typedef struct RetestResult {
     char run_folder[SIGNATURE_SLUG_SIZE + 16]; /* its name in `out`, or "" */
     uint64_t struck;   /* runs in which the faults met their places in vain */
     bool suspect;      /* it passes only because its finding is a suspect */
+    bool rough;        /* only a rough edge is left of the finding */
+    bool worse;        /* the finding has a higher level than before */
     char others[2048]; /* as in TriesAgain */
     /* If the run that decided has followed ties: its plan and duration. */
     char plan[16384];

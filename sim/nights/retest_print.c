@@ -74,12 +74,15 @@ retest_print(FILE *stream, const GArray *plans, const RetestOptions *options)
     unsigned counts[RETEST_OUTCOMES] = {0};
     g_autofree char *verdict = g_ascii_strup(verdict_of(plans), -1);
     uint64_t seeds = options->seeds != 0 ? options->seeds : RETEST_SEEDS_MOST;
-    unsigned findings = 0, suspects = 0;
+    unsigned findings = 0, suspects = 0, rough = 0;
 
     count(plans, counts);
     for (unsigned i = 0; i < plans->len; i++) {
-        findings += g_array_index(plans, RetestPlan, i).finding != NULL;
-        suspects += g_array_index(plans, RetestPlan, i).result.suspect;
+        const RetestPlan *plan = &g_array_index(plans, RetestPlan, i);
+
+        findings += plan->finding != NULL;
+        suspects += plan->result.suspect;
+        rough += plan->result.suspect && plan->result.rough;
     }
     fprintf(stream, "%s  %u old %s%s", verdict, plans->len,
             findings == plans->len ? "finding" : "plan",
@@ -89,8 +92,11 @@ retest_print(FILE *stream, const GArray *plans, const RetestOptions *options)
                 seeds == 1 ? "" : "s");
     }
     fprintf(stream, ": %u passed, ", counts[RETEST_PASSES] - suspects);
-    if (suspects > 0) {
-        fprintf(stream, "%u still suspect, ", suspects);
+    if (suspects > rough) {
+        fprintf(stream, "%u still suspect, ", suspects - rough);
+    }
+    if (rough > 0) {
+        fprintf(stream, "%u rough, ", rough);
     }
     fprintf(stream, "%u violated, %u unknown, %u error%s\n",
             counts[RETEST_FAILS] + counts[RETEST_DIFFERS],
@@ -206,7 +212,14 @@ describe(const RetestPlan *plan, const RetestOptions *options)
         signature_headline(result->signature, result->message);
     g_autofree char *command = NULL;
 
-    if (result->suspect) {
+    if (result->rough) {
+        g_string_assign(text, result->suspect ? "is a rough edge"
+                                              : "still fails, as a rough edge");
+    } else if (result->worse && result->outcome != RETEST_DIFFERS) {
+        g_string_assign(text, result->suspect
+                                  ? "is now a suspect"
+                                  : "still fails, and is worse than before");
+    } else if (result->suspect) {
         g_string_assign(text, "is still suspect");
     } else if (result->outcome == RETEST_FAILS && plan->commands) {
         g_string_prepend(text, "still ");
@@ -335,6 +348,7 @@ add_plan(JsonBuilder *json, const RetestPlan *plan,
         MEMBER("struck", int, (gint64)result->struck);
         json_text_member(json, "others", result->others);
         MEMBER("suspect", boolean, result->suspect);
+        MEMBER("rough", boolean, result->rough);
         MEMBER("seed", string, seed);
         json_text_member(json, "run", command);
         MEMBER("run_folder", string, result->run_folder);

@@ -105,11 +105,17 @@ judge(const RetestPlan *plan, RunOptions run, void *shared, const char *out,
                !tries_again(shared ?: own, finding, record, out, progress,
                             &again, &error)) {
         message = error->message;
-    } else if (again.still[0] != '\0') {
+    } else if (again.still[0] != '\0' &&
+               /* Less harm than before needs the same proof as a fix. */
+               (again.harm > TRIES_ROUGH || again.unknown[0] == '\0' ||
+                json_read_number(finding, "rank") < 0)) {
         message = again.still;
-        result->suspect =
-            !plan->named && !again.is_bug &&
-            strcmp(json_read_text(finding, "level"), "suspect") == 0;
+        result->suspect = !plan->named && again.harm < TRIES_FAILURE;
+        result->rough = again.harm == TRIES_ROUGH;
+        result->worse =
+            again.harm == TRIES_FAILURE
+                ? g_str_equal(json_read_text(finding, "level"), "suspect")
+                : !result->rough && json_read_number(finding, "rank") < 0;
         result->outcome = result->suspect ? RETEST_PASSES
                           : again.differs ? RETEST_DIFFERS
                                           : RETEST_FAILS;

@@ -86,12 +86,16 @@ JsonNode *tries_record_read(const char *folder, JsonNode *finding);
 
 typedef struct TryRuns TryRuns;
 
+/* TRIES_FAILURE is a bug, a suspect in place of a bug, or a new hang, crash or
+ * loss. */
+typedef enum TriesHarm { TRIES_ROUGH, TRIES_SUSPECT, TRIES_FAILURE } TriesHarm;
+
 typedef struct TriesAgain {
     unsigned struck;             /* faults */
     char still[1024], kind[512]; /* a symptom that is no fix, or "" */
     bool differs;                /* that symptom is not the finding's */
-    bool is_bug;       /* a new symptom is a bug, a hang, a crash or a loss */
-    char unknown[512]; /* why nothing can be said, or "" */
+    TriesHarm harm;              /* of `still`, which is the worst symptom */
+    char unknown[512];           /* why nothing can be said, or "" */
     char others[2048]; /* lines for failing routes and other symptoms */
 } TriesAgain;
 

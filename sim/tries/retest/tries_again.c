@@ -356,6 +356,23 @@ mention(TriesAgain *again, const char *label, const char *text)
     }
 }
 
+/* A retest may skip the tests that proved a bug, so a suspect is no progress. */
+static TriesHarm
+harm_of(const Retest *self, JsonNode *symptom, bool is_new)
+{
+    if (json_read_number(symptom, "rank") < 0) {
+        return TRIES_ROUGH;
+    }
+    return has(symptom, "level", "bug") ||
+                   !has(self->finding, "level", "suspect") ||
+                   (is_new &&
+                    (has(symptom, "part", "no-answer") ||
+                     is_class(symptom,
+                              "lost doubled wrong-value no-answer restart")))
+               ? TRIES_FAILURE
+               : TRIES_SUSPECT;
+}
+
 static void
 judge_symptom(Retest *self, const Try *try, JsonNode *old, Nearness nearness,
               JsonNode *symptom)
@@ -366,6 +383,7 @@ judge_symptom(Retest *self, const Try *try, JsonNode *old, Nearness nearness,
     Past past = past_of(self, try, old, nearness, symptom);
     const char *excuse = excuse_of(self, past, nearness, symptom);
     const char *kind = json_read_text(symptom, "kind");
+    TriesHarm harm = harm_of(self, symptom, !past.own);
 
     if (excuse != NULL) {
         mention(again, excuse,
@@ -389,12 +407,11 @@ judge_symptom(Retest *self, const Try *try, JsonNode *old, Nearness nearness,
         g_hash_table_add(self->failing, (void *)try->request->test_request);
         mention(again, "still at", try->request->test_request);
     } else {
-        again->is_bug |=
-            has(symptom, "level", "bug") || has(symptom, "part", "no-answer") ||
-            is_class(symptom, "lost doubled wrong-value no-answer restart");
         mention(again, "new", kind);
     }
-    if (again->still[0] == '\0' || (past.own && again->differs)) {
+    if (again->still[0] == '\0' || harm > again->harm ||
+        (harm == again->harm && past.own && again->differs)) {
+        again->harm = harm;
         g_strlcpy(again->still, words, sizeof again->still);
         g_strlcpy(again->kind, kind, sizeof again->kind);
         again->differs = !past.own;
@@ -441,6 +458,7 @@ row_of(const Retest *self, Try try, Nearness nearness, bool thorough)
     g_autoptr(JsonObject) empty = json_object_new();
     g_autoptr(JsonNode) row = NULL;
 
+    try.surveys = false; /* the survey confirms no rough edge */
     if (nearness > CHANGED || json_read_number(self->finding, "horizon") ||
         json_read_item(json_read_member(self->finding, "tables"), 0)) {
         row = try_trial_one(self->runs, &try, thorough,
@@ -449,8 +467,10 @@ row_of(const Retest *self, Try try, Nearness nearness, bool thorough)
     try.effort = TRY_PROVE;
     return row != NULL && !has(row, "outcome", "unconfirmed") &&
                    (nearness > CHANGED ||
-                    json_read_number(row, "unproven") < 2 ||
-                    shows_finding(self, row))
+                    (json_read_number(row, "rank") < 0
+                         ? json_read_number(row, "unproven") == 0
+                         : json_read_number(row, "unproven") < 2 ||
+                               shows_finding(self, row)))
                ? g_steal_pointer(&row)
                : try_trial_one(self->runs, &try, thorough, empty);
 }
@@ -677,7 +697,8 @@ judge_strikes(Retest *self)
                      (g_str_has_prefix(*fault, "pairs") &&
                       is_gone(self, self->own->pdata[i]))) &&
                     g_hash_table_contains(self->struck, self->own->pdata[i]));
-            if (is_own(then) && try != NULL && self->again->still[0] == '\0') {
+            if (is_own(then) && try != NULL &&
+                self->again->harm == TRIES_ROUGH) {
                 judge_writes(self, try, then);
             }
         }
@@ -723,7 +744,7 @@ make_tries(Retest *self, TriesProgress *progress)
         JsonNode *old = self->old[try->request - first];
 
         /* After a failure, each route of the finding still gets a verdict. */
-        if (self->again->still[0] == '\0' ||
+        if (self->again->harm < TRIES_FAILURE ||
             (is_own(old_try(old, try->fault->name)) &&
              !g_hash_table_contains(self->failing,
                                     try->request->test_request))) {

@@ -59,6 +59,8 @@ says 'still fails'
 [ -s "$(echo again/1-*/finding.json)" ] || fail "no folder of the finding"
 
 echo 'looks = True' >change.py
+expect 1 "$seedbed" retest suspects --jobs 1
+says 'is worse than before'
 expect 1 "$seedbed" test s.yaml --jobs 1 --repeat 0 --out bugs
 echo 'start = 3' >>change.py
 expect 1 "$seedbed" retest bugs --jobs 1

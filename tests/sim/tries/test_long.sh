@@ -42,3 +42,12 @@ try 0 --set clients.0.variables.ROUTES=blame
 says '^rough .*POST /blame'
 order 'POST /safe/# 503 .*POST /blame/# closed'
 grep -q '"tests":.{' out/findings/wrong-status*/finding.json || fail "the failed test is not named"
+expect 0 "$seedbed" accept out --known rough.yaml
+"$seedbed" replay out/findings/wrong-status* >stdout || :
+says 'the run of a rough edge'
+# A retest uses today's level.
+sed -i 's/"level":"suspect"/"level":"bug"/; s/"rank":-/"rank":/' out/findings/*/finding.json
+expect 0 "$seedbed" retest out
+says ' 1 rough, 0 violated'
+try 0 --set clients.0.variables.ROUTES=blame --known rough.yaml
+says_not '^rough'
