@@ -79,7 +79,8 @@ typedef struct TryRequest {
     /* Their names in older builds. */
     char test_request_was[READER_NAME_SIZE], statement_was[READER_NAME_SIZE];
     char route[READER_NAME_SIZE]; /* `test_request` with "#" for its slugs */
-    bool is_copy; /* an earlier request differs only in these slugs */
+    unsigned slugs; /* a bit for each part of the path that is a slug */
+    bool is_copy;   /* an earlier request differs only in these slugs */
     char write[READER_NAME_SIZE]; /* the last one that it commits, or "" */
     ReaderRole role;              /* a poll in vain counts as READER_PREPARES */
     unsigned times;

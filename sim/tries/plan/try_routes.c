@@ -1,16 +1,39 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A slug is a part of a path that a statement looks up. Two paths are one route
  * if they differ only in slugs, and successful calls make the same writes, or
- * else the same reads. Keys and the judge go on using the paths. */
+ * else the same reads. Keys and the judge go on using the paths. A word
+ * after an id is an action and no slug, as in /orders/1/refund. */
 #include "sim/tries/plan/try_routes.h"
 
 #include <string.h>
 
 #include "sim/commands/test_wording.h"
 
-/* Returns the name of @root without its slugs, and a hash of its statements. */
+#define PARTS_MAX   32u /* later parts of a path are no slugs */
+#define PATHS_SHOWN 3u
+#define CHOICES     8u /* the subsets of the first three slugs */
+
+/* Returns @name with "#" for its Nth slug if @choice has bit N. The caller owns
+ * the text. */
+static char *
+widened(const char *name, unsigned slugs, unsigned choice)
+{
+    g_auto(GStrv) parts = g_strsplit(name, "/", -1);
+
+    for (char **part = parts; *part != NULL; part++, slugs >>= 1) {
+        if (slugs & choice & 1) {
+            g_assert(**part != '\0');
+            memcpy(*part, "#", 2);
+        }
+        choice >>= slugs & 1;
+    }
+    return g_strjoinv("/", parts);
+}
+
+/* Returns the name of @root without its slugs, and a hash of its statements.
+ * Adds the bits of the slugs to *@slugs. */
 static GQuark
-shape_of(const GPtrArray *all, const Exchange *root)
+shape_of(const GPtrArray *all, const Exchange *root, unsigned *slugs)
 {
     g_auto(GStrv) parts = g_strsplit(root->name, "/", -1);
     g_autofree char *path = NULL, *shape = NULL;
@@ -25,17 +48,19 @@ shape_of(const GPtrArray *all, const Exchange *root)
             continue;
         }
         sums[one->writes] += g_str_hash(one->name);
-        for (char **part = parts + 1; *part != NULL; part++) {
-            if ((!one->writes || strcasestr(one->content, " WHERE ")) &&
+        for (char **part = parts + 1; *part != NULL && part - parts < PARTS_MAX;
+             part++) {
+            if (!g_str_equal(part[-1], "#") &&
+                (!one->writes || strcasestr(one->content, " WHERE ")) &&
                 test_wording_quotes(strcasestr(one->content, " WHERE ")
                                         ?: one->content,
                                     *part) &&
                 !test_wording_quotes(one->name, *part)) {
-                memcpy(*part, "#", 2);
+                *slugs |= 1u << (part - parts);
             }
         }
     }
-    path = g_strjoinv("/", parts);
+    path = widened(root->name, *slugs, ~0u);
     shape = g_strdup_printf("%s %x", path, sums[1] ?: sums[0]);
     return g_quark_from_string(shape);
 }
@@ -71,7 +96,8 @@ void
 try_routes_find(const GPtrArray *all, GArray *requests)
 {
     g_autoptr(GHashTable) wider = g_hash_table_new(NULL, NULL),
-                          shapes = g_hash_table_new(NULL, NULL);
+                          shapes = g_hash_table_new(NULL, NULL),
+                          slugs = g_hash_table_new(g_str_hash, g_str_equal);
     g_autoptr(GHashTable) seen =
         g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
 
@@ -81,8 +107,13 @@ try_routes_find(const GPtrArray *all, GArray *requests)
         if (one->of_tests && g_str_has_prefix(one->protocol, "http") &&
             strchr(one->name, '/') && !exchange_log_failed(one) &&
             one->answer[0] < '4') {
-            void *shape = GUINT_TO_POINTER(shape_of(all, one));
+            unsigned bits = 0;
+            void *shape = GUINT_TO_POINTER(shape_of(all, one, &bits));
 
+            if (bits != 0) {
+                g_hash_table_insert(slugs, (char *)one->name,
+                                    GUINT_TO_POINTER(bits));
+            }
             join(wider, route_of(wider, one->name),
                  route_of(wider,
                           g_hash_table_lookup(shapes, shape) ?: one->name));
@@ -99,6 +130,8 @@ try_routes_find(const GPtrArray *all, GArray *requests)
         char *first = g_hash_table_lookup(seen, key) ?: one->test_request;
 
         g_strlcpy(one->route, route, sizeof one->route);
+        one->slugs =
+            GPOINTER_TO_UINT(g_hash_table_lookup(slugs, one->test_request));
         one->is_copy = !g_str_equal(first, one->test_request);
         g_hash_table_insert(seen, key, first);
     }
@@ -114,6 +147,54 @@ replaced(Arena *arena, const char *text, const char *old, const char *new)
     g_autofree char *joined = g_strjoinv(new, parts);
 
     return try_record_text(arena, "%s", joined);
+}
+
+/* Adds the forms that @symptom would have if the tests used more slugs. */
+static void
+add_wider(Arena *arena, const GArray *requests, TrySymptom *symptom, char *form)
+{
+    for (unsigned choice = 1; choice < CHOICES; choice++) {
+        char *was = form;
+
+        for (unsigned i = 0; i < requests->len; i++) {
+            const TryRequest *one = &g_array_index(requests, TryRequest, i);
+            g_autofree char *wide =
+                one->slugs != 0 && strstr(was, one->route)
+                    ? widened(one->route, one->slugs, choice)
+                    : NULL;
+
+            if (wide != NULL && !g_str_equal(wide, one->route)) {
+                was = replaced(arena, was, one->route, wide);
+            }
+        }
+        if (was != form && !try_record_has(symptom->was, symptom->n_was, was)) {
+            TRY_RECORD_ADD(arena, symptom, was, was);
+        }
+    }
+}
+
+/* Names the paths of a merged route, since they may have different handlers. */
+static void
+name_paths(Arena *arena, const GArray *requests, TrySymptom *symptom,
+           const char *path)
+{
+    const char *paths[PATHS_SHOWN + 2] = {path};
+    g_autofree char *list = NULL;
+    char *note;
+
+    for (unsigned i = 0, count = 1; i < requests->len && count <= PATHS_SHOWN;
+         i++) {
+        const TryRequest *one = &g_array_index(requests, TryRequest, i);
+
+        if (g_str_equal(one->route, symptom->route) &&
+            !g_strv_contains(paths, one->test_request)) {
+            paths[count] = count < PATHS_SHOWN ? one->test_request : "and more";
+            count++;
+        }
+    }
+    list = g_strjoinv(", ", (char **)paths);
+    note = try_record_text(arena, "taken for one route: %s", list);
+    TRY_RECORD_ADD(arena, symptom, notes, note);
 }
 
 void
@@ -146,6 +227,10 @@ try_routes_rename(Arena *arena, const GArray *requests, TrySymptom *symptom)
                 TRY_RECORD_ADD(arena, symptom, was, was);
             }
         }
+    }
+    add_wider(arena, requests, symptom, forms[1]);
+    if (!g_str_equal(old.route, symptom->route)) {
+        name_paths(arena, requests, symptom, old.route);
     }
     /* An older kind with a text was accepted at the path, with or without a
      * part. */

@@ -6,7 +6,7 @@
 #include "sim/tries/judge/try_record.h"
 #include "sim/tries/plan/try_requests.h"
 
-/* Sets `route` and `is_copy` in @requests, from @all exchanges. */
+/* Sets `route`, `slugs` and `is_copy` in @requests, from @all exchanges. */
 void try_routes_find(const GPtrArray *all, GArray *requests);
 /* Puts routes in place of the paths in @symptom. Its `was` keeps the paths. */
 void try_routes_rename(Arena *arena, const GArray *requests,

@@ -26,8 +26,8 @@ def store(method, path):
 
 def api(method, path):
     if "-" in path:  # a slug
-        call("store", f"GET /posts?name={path.split('/')[1]}")
-    status = call("store", f"{method} /rows/{path.split('/')[2]}")
+        call("store", f"GET /posts?name={next(word for word in path.split('/') if '-' in word)}")
+    status = call("store", f"{method} /rows/{path.split('/')[-1]}")
     if "blame" in path and status != 200:
         return 422
     return status if method == "GET" or "safe" in path else 200

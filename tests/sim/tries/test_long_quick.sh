@@ -28,6 +28,14 @@ try 1 "$@" 'clients.0.variables.ROUTES=my-dog my-cat north' --known known.yaml
 says '^BUG +POST /north'
 try 1 "$@" 'clients.0.variables.ROUTES=my-dog my-cat'
 says '^BUG +POST /#/# '
-expect 1 "$seedbed" retest out
+says 'taken for one route: POST /my-.../#, POST /my-.../#$'
+expect 0 "$seedbed" accept out --known wide.yaml
+mv out both
+try 0 "$@" clients.0.variables.ROUTES=my-cat --known wide.yaml
+try 1 "$@" clients.0.variables.ROUTES=north --known wide.yaml
+# A word after an id is an action.
+try 1 "$@" 'clients.0.variables.ROUTES=7/pay-in 7/pay-out'
+says 'Surveyed 3 of 3 writing routes'
+expect 1 "$seedbed" retest both
 sed -i 's/or "safe" in path/or True/' long.py
-expect 0 "$seedbed" retest out
+expect 0 "$seedbed" retest both
