@@ -86,6 +86,7 @@ add_finding(Findings *findings, Finding one)
         findings->failing += one.fails;
         findings->red += one.red;
         findings->rough += one.rank < 0;
+        findings->rough_failing += one.rank < 0 && one.fails;
         findings->bugs += one.level == FINDINGS_BUG;
         findings->suspects += one.level == FINDINGS_SUSPECT;
     }
@@ -706,6 +707,8 @@ findings_read(const char *folder, const SweepOutcome *outcome, GError **error)
         findings->partial |= g_str_equal(type, "parallel-tests") ||
                              g_str_equal(type, "open-transaction");
     }
+    findings->broken = findings->bugs > 0 &&
+                       *json_read_text(findings->baseline, "unknown") != '\0';
     findings->unknown = why_unknown(findings);
     findings->verdict = findings->failing > 0       ? RUN_VIOLATED
                         : findings->unknown != NULL ? RUN_UNKNOWN

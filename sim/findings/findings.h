@@ -66,6 +66,7 @@ typedef struct Findings {
     unsigned failing;        /* findings that fail the test */
     unsigned red;            /* the red tests among the bugs */
     unsigned rough;          /* the rough edges among the suspects */
+    unsigned rough_failing;  /* the rough edges that fail the test */
     GPtrArray *edges;  /* a sentence with the routes for each sort of them */
     GArray *requests;  /* of FindingsRequest */
     uint64_t reached;  /* requests at which a fault struck */
@@ -79,6 +80,7 @@ typedef struct Findings {
     const char *error;  /* the most frequent reason of errors, or NULL */
     JsonNode *baseline; /* TRIES_BASELINE, or NULL */
     bool strict, interrupted;
+    bool broken;         /* the tests could not be run, so nothing was tried */
     int verdict;         /* RUN_PASS, RUN_VIOLATED or RUN_UNKNOWN */
     const char *unknown; /* why the test cannot pass, and what to do; or NULL */
     MergePart *part;     /* the folder and its options */

@@ -69,7 +69,7 @@ findings_json(const Findings *findings)
                      results_verdict_text((ResultsVerdict)findings->verdict));
     json_text_member(json, "unknown", findings->unknown);
     json_builder_add_boolean_value(NAMED("strict"), findings->strict);
-    json_text_number(json, "bugs", findings->bugs);
+    json_text_number(json, "bugs", findings->broken ? 1 : findings->bugs);
     json_text_number(json, "suspects", findings->suspects);
     json_text_number(json, "rough_edges", findings->rough);
     json_text_number(json, "requests", findings->requests->len);

@@ -246,14 +246,6 @@ findings_describe(const Finding *finding)
     return g_string_free(out, FALSE);
 }
 
-/* Returns true if the tests could not be run, so that nothing was tried. */
-static bool
-is_broken(const Findings *findings)
-{
-    return findings->bugs > 0 &&
-           *json_read_text(findings->baseline, "unknown") != '\0';
-}
-
 static void
 put_red(GString *out, const Findings *findings)
 {
@@ -262,7 +254,7 @@ put_red(GString *out, const Findings *findings)
                        findings->bugs + findings->suspects - findings->red);
     const char *path = NULL;
 
-    line(out, is_broken(findings) ? "ERROR" : "BUG",
+    line(out, findings->broken ? "ERROR" : "BUG",
          "%" PRIu64 " test%s failed %s", COUNT(findings->red), red->cause);
     for (unsigned i = 0; i < findings->red; i++) {
         g_assert(red[i].red);
@@ -305,10 +297,11 @@ put_notes(GString *out, const Findings *findings)
 {
     const SweepSummary *sweep = findings->sweep;
     uint64_t untried = findings->requests->len - findings->reached;
+    unsigned rough = findings->rough - findings->rough_failing;
     unsigned spared = findings->bugs + findings->suspects - findings->failing;
     JsonNode *limit;
 
-    if (untried + findings->left > 0) {
+    if (untried + findings->left > 0 && !findings->broken) {
         line(out, "left",
              "%" PRIu64 " planned %s%s; %" PRIu64
              " of %u statements got no fault",
@@ -318,14 +311,14 @@ put_notes(GString *out, const Findings *findings)
              untried, findings->requests->len);
     }
     put_excused(out, findings->excused);
-    if (findings->failing > findings->bugs) {
+    if (findings->failing > findings->bugs + findings->rough_failing) {
         line(out, "note", "--strict counts suspects and rough edges, too");
     }
     if (findings->strict && spared > 0) {
         line(out, "note",
-             "--strict leaves out %" PRIu64
-             " suspect%s of experiments that are not set to `strict`",
-             COUNT(spared));
+             "--strict leaves out %" PRIu64 " suspect%s and %" PRIu64
+             " rough edge%s of experiments that are not set to `strict`",
+             COUNT(spared - rough), COUNT(rough));
     }
     for (unsigned i = 0; (limit = json_read_item(findings->limits, i)); i++) {
         line(out, findings_limit_label(limit), "%s",
@@ -380,12 +373,13 @@ put_next(GString *out, const Findings *findings)
     put_command(out, "replay", first);
     put_command(out, "shrink", random);
     put_command(out, "retest",
-                first != NULL && !is_broken(findings) ? part->folder : NULL);
+                first != NULL && !findings->broken ? part->folder : NULL);
     put_command(out, "accept",
-                findings->failing > 0 && !is_broken(findings) ? part->folder
-                                                              : NULL);
+                findings->failing > 0 && !findings->broken ? part->folder
+                                                           : NULL);
     if (findings->interrupted ||
-        (findings->left + findings->unconfirmed > 0 && part->own_shards == 1)) {
+        (!findings->broken && findings->left + findings->unconfirmed > 0 &&
+         part->own_shards == 1)) {
         /* A command with a hidden secret cannot be pasted. */
         g_string_append_printf(
             out,
@@ -402,7 +396,7 @@ findings_counts(const Findings *findings)
     /* The red tests are shown as one bug. */
     unsigned bugs = findings->bugs - findings->red + (findings->red > 0);
 
-    return is_broken(findings)
+    return findings->broken
                ? g_strdup("the tests fail without faults, so nothing was tried")
                : g_strdup_printf("%" PRIu64 " bug%s, %" PRIu64 " suspect%s",
                                  COUNT(bugs),
@@ -416,6 +410,11 @@ findings_coverage(const Findings *findings)
     int64_t passed = json_read_number(findings->baseline, "passed");
     GString *out = g_string_new(NULL);
 
+    if (findings->rough_failing > 0) {
+        g_string_append_printf(out,
+                               " --strict fails on %" PRIu64 " rough edge%s.",
+                               COUNT(findings->rough_failing));
+    }
     if (passed > 0) {
         g_string_append_printf(
             out, " %" PRIu64 " test%s passed without faults.", COUNT(passed));
@@ -477,7 +476,7 @@ findings_print(FILE *stream, const Findings *findings)
     for (unsigned i = 0; i < findings->edges->len; i++) {
         brief_line(out, "rough", findings->edges->pdata[i]);
     }
-    if (findings->unknown != NULL && !is_broken(findings)) {
+    if (findings->unknown != NULL && !findings->broken) {
         line(out, findings->verdict == RUN_UNKNOWN ? "unknown" : "partial",
              "%s", findings->unknown);
     }

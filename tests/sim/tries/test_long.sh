@@ -49,5 +49,7 @@ says 'the run of a rough edge'
 sed -i 's/"level":"suspect"/"level":"bug"/; s/"rank":-/"rank":/' out/findings/*/finding.json
 expect 0 "$seedbed" retest out
 says ' 1 rough, 0 violated'
+try 1 --set clients.0.variables.ROUTES=blame --strict --set clients.0.variables.MORE=0
+says '^VIOLATED  0 bugs, 0 suspects. --strict fails on 1 rough edge'
 try 0 --set clients.0.variables.ROUTES=blame --known rough.yaml
 says_not '^rough'

@@ -39,3 +39,11 @@ says 'Surveyed 3 of 3 writing routes'
 expect 1 "$seedbed" retest both
 sed -i 's/or "safe" in path/or True/' long.py
 expect 0 "$seedbed" retest both
+
+# If all tests fail, that is one error, and there is nothing to continue.
+sed -i 's/line), 200)/line), 0)/' long.py
+try 1 "$@" clients.0.variables.ROUTES=north
+says '^ERROR +3 tests'
+says_not '^(left|continue)'
+cp out/summary.json stdout
+json bugs=1
