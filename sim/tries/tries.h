@@ -29,7 +29,8 @@
     "  AND place " side " own.place ORDER BY place " order " LIMIT 1)"
 
 /* SQL about `own`, a row of request_tries: it has a symptom that is not
- * accepted, or a rough edge, whose entry may accept nothing worse; a longer try could still change the verdict. */
+ * accepted, or a rough edge, whose entry may accept nothing worse; a longer
+ * try could still change the verdict. */
 #define TRIES_UNACCEPTED                                                       \
     "EXISTS(SELECT 1 FROM try_symptoms WHERE (entry = 0 OR rank < 0)"          \
     "  AND (request, fault) = (own.request, own.fault))"

@@ -356,7 +356,7 @@ mention(TriesAgain *again, const char *label, const char *text)
     }
 }
 
-/* A retest may skip the tests that proved a bug, so a suspect is no progress. */
+/* A retest may skip the tests that proved a bug, so a suspect is no fix. */
 static TriesHarm
 harm_of(const Retest *self, JsonNode *symptom, bool is_new)
 {
