@@ -95,7 +95,7 @@ typedef struct TriesAgain {
     unsigned struck;             /* faults */
     char still[1024], kind[512]; /* a symptom that is no fix, or "" */
     bool differs;                /* that symptom is not the finding's */
-    TriesHarm harm;              /* of `still`, which is the worst symptom */
+    TriesHarm harm;              /* of the worst symptom that is no fix */
     char unknown[512];           /* why nothing can be said, or "" */
     char others[2048]; /* lines for failing routes and other symptoms */
 } TriesAgain;

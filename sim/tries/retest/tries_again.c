@@ -39,6 +39,7 @@ typedef struct Retest {
     JsonObject *memory;
     GHashTable *failing; /* the routes that still show the finding */
     JsonNode *detail;    /* of TriesAgain.still, or NULL */
+    unsigned weight;     /* of TriesAgain.still, or 0 */
     unsigned methods;    /* a bit for each that has shown the finding */
     bool has_met;        /* a pair had the partner of the finding */
     bool is_back; /* a caller has reached its service again after a fault */
@@ -384,6 +385,8 @@ judge_symptom(Retest *self, const Try *try, JsonNode *old, Nearness nearness,
     const char *excuse = excuse_of(self, past, nearness, symptom);
     const char *kind = json_read_text(symptom, "kind");
     TriesHarm harm = harm_of(self, symptom, !past.own);
+    /* The finding itself is shown first, unless it is only a rough edge. */
+    unsigned weight = 1 + harm + 2u * past.own + 4u * (harm > TRIES_ROUGH);
 
     if (excuse != NULL) {
         mention(again, excuse,
@@ -409,9 +412,9 @@ judge_symptom(Retest *self, const Try *try, JsonNode *old, Nearness nearness,
     } else {
         mention(again, "new", kind);
     }
-    if (again->still[0] == '\0' || harm > again->harm ||
-        (harm == again->harm && past.own && again->differs)) {
-        again->harm = harm;
+    again->harm = MAX(again->harm, harm);
+    if (weight > self->weight) {
+        self->weight = weight;
         g_strlcpy(again->still, words, sizeof again->still);
         g_strlcpy(again->kind, kind, sizeof again->kind);
         again->differs = !past.own;
