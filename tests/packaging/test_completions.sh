@@ -12,6 +12,7 @@ made=$build/completions
 tables() {
     (cd "$srcdir" && cat "$@") | sed -nE \
         -e "s/.*\{\"([a-z-]+)\", (0|'.'), (0|leaves|FOR_[A-Z]+),.*/\1/p" \
+        -e 's/^ *COMMAND_JSON\(.*/json/p; s/^ *COMMAND_QUIET\(.*/quiet/p' \
         -e 's/^ *POSTAL_[A-Z]+\("([a-z-]+)".*/\1/p'
 }
 

@@ -36,7 +36,7 @@ half=$(echo out/findings/needs-retry-*)
 rm -r "$half"
 expect 1 "$seedbed" test s.yaml --repeat 0 --jobs 1 --for 1ms --out out --resume --set "clients.0.variables.ROUTES=$all" "$every"
 expect 0 "$seedbed" replay "$half"
-says 'run of a suspect: POST /half'
+says 'run of a rough edge: POST /half'
 says '^the same'
 grep -q 'fault 1: request' "$half/story.txt" || fail "the story lacks the fault"
 expect 0 "$seedbed" report "$half"
