@@ -13,7 +13,7 @@
 
 /* Further turns of a loop are like this one. */
 #define OCCURRENCE_MAX 3u
-/* With fewer different requests of the tests, nothing counts as routine. */
+/* With fewer routes, nothing counts as routine. */
 #define ROUTES_MIN 8u
 #define HANDSHAKE  (20 * SIM_MS)
 #define LARGE      65536u
@@ -664,13 +664,13 @@ try_requests_routine(const GArray *requests)
     unsigned routes = 0;
 
     for (unsigned i = 0; i < requests->len; i++) {
-        routes += count(&self, hash_text(all[i].test_request, 0)) == 1;
+        routes += count(&self, hash_text(all[i].route, 0)) == 1;
     }
     for (unsigned i = 0; routes >= ROUTES_MIN && i < requests->len; i++) {
         uint64_t hash = hash_text(all[i].statement, 1);
 
         if (all[i].role <= READER_WRITES &&
-            count(&self, hash_text(all[i].test_request, hash)) == 1 &&
+            count(&self, hash_text(all[i].route, hash)) == 1 &&
             count(&self, hash) == routes * 2 / 3) {
             g_string_append_printf(text, "%s ", all[i].statement);
         }

@@ -114,8 +114,8 @@ GArray *try_requests_list(const World *world, const Scenario *scenario,
 /* Counts the distinct statements that tests with their own application send
  * outside its requests. */
 unsigned try_requests_outside(const World *world);
-/* Returns the writes that two thirds of the tests' requests cause, such as a
- * note of the login. The caller owns the text. */
+/* Returns the writes that two thirds of the routes make, such as a note of the
+ * login. The caller owns the text. */
 char *try_requests_routine(const GArray *requests);
 /* Returns true if the tests have sent @exchange to get something done. */
 bool try_requests_is_test(const Exchange *exchange);

@@ -8,6 +8,7 @@
 
 #include "nodes/tables/message_json.h"
 #include "sim/tries/judge/try_rules.h"
+#include "sim/tries/plan/try_requests.h"
 
 static Arena arena;
 static char **labels, **records;
@@ -351,6 +352,25 @@ START_TEST(test_answers)
 }
 END_TEST
 
+/* Twelve paths write one table. They are twelve routes, or slugs of one. */
+START_TEST(test_routine_counts_routes)
+{
+    g_autoptr(GArray) requests = g_array_new(FALSE, FALSE, sizeof(TryRequest));
+    g_autofree char *routine = NULL;
+
+    for (int i = 0; i < 12; i++) {
+        TryRequest one = {.statement = "UPDATE users", .role = READER_COMMITS};
+
+        g_snprintf(one.test_request, sizeof one.test_request, "PUT /a%d", i);
+        g_strlcpy(one.route, _i ? "PUT /#" : one.test_request,
+                  sizeof one.route);
+        g_array_append_val(requests, one);
+    }
+    routine = try_requests_routine(requests);
+    ck_assert_str_eq(routine, _i ? "" : "UPDATE users ");
+}
+END_TEST
+
 int
 main(int argc, char **argv)
 {
@@ -372,6 +392,7 @@ main(int argc, char **argv)
     tcase_add_loop_test(rules, test_name_lowers, 0, G_N_ELEMENTS(lowered));
     tcase_add_loop_test(rules, test_survey_confirms_no_rough_edge, 0, 2);
     tcase_set_timeout(rules, 60);
+    tcase_add_loop_test(rules, test_routine_counts_routes, 0, 2);
     tcase_add_test(rules, test_ranks);
     tcase_add_test(rules, test_crash_needs_no_test);
     tcase_add_test(rules, test_unreadable_answer_proves_nothing);
