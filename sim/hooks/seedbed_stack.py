@@ -45,7 +45,8 @@ def awaiting(future: Any) -> list[Any]:
 def holds_socket(task: Any) -> bool:
     near = [frame.f_locals.get("self") for frame in suspended(task)[:3]]
     near += gc.get_referents(*near)
-    near += gc.get_referents(*(one for one in near if type(one) is dict))
+    # A prepared statement has a connection, which has the transport.
+    near += gc.get_referents(*near)
     sockets = [one.get_extra_info("socket") for one in near if hasattr(type(one), "get_extra_info")]
     return any(one and one.fileno() == globals()["FD"] for one in sockets)
 

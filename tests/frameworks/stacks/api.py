@@ -44,6 +44,8 @@ async def pooled() -> None:
     other = asyncio.create_task(rival())
     await pool.execute("SELECT * FROM t_uvloop")  # at t_uvloop
     await other
+    async with create_async_engine("postgresql+asyncpg://postgres@db").connect() as db:
+        await db.execute(text("SELECT * FROM t_prepared"))  # at t_prepared
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
