@@ -341,7 +341,8 @@ static const Query queries[] = {
                       "  WHERE fullkey = '$[0]' OR key = 'signature'"},
     {take_edge,
      "SELECT rank, group_concat(place, ', ') FROM (SELECT DISTINCT rank,"
-     "  iif(route = '', service, route) || iif(class = 'needs-retry', '',"
+     "  iif(route = '', service, iif(kind GLOB 'pairs: 5xx at *',"
+     "  substr(kind, 15), route)) || iif(class = 'needs-retry', '',"
      "  ifnull(' (' || json_extract(tables, '$[0]') || ')', '')) AS place"
      "  FROM try_symptoms WHERE rank < 0 AND entry = 0 ORDER BY 2)"
      "  GROUP BY rank ORDER BY rank DESC"},

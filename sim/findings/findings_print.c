@@ -191,6 +191,29 @@ findings_cure(const Finding *finding)
     return cure;
 }
 
+/* The headline names only one of the tables that a lost commit has written. */
+static void
+put_losses(GString *out, const Finding *finding)
+{
+    JsonNode *tables = json_read_member(finding->detail, "tables"), *one;
+    g_autoptr(GString) names = g_string_new(NULL);
+
+    for (unsigned i = 0; (one = json_read_item(tables, i)) != NULL; i++) {
+        const char *name = json_read_text(one, "table");
+        g_autofree char *words = g_strconcat(" ", name, " ", NULL);
+
+        if (g_str_equal(json_read_text(one, "verdict"), "lost") &&
+            json_read_number(one, "doubt") == 0 &&
+            strstr(finding->what, words) == NULL) {
+            g_string_append_printf(
+                names, "%s %s", names->len > 0 ? "," : "also lost in:", name);
+        }
+    }
+    if (names->len > 0 && g_str_has_prefix(finding->kind, "lost:")) {
+        brief_line(out, "", names->str);
+    }
+}
+
 char *
 findings_describe(const Finding *finding)
 {
@@ -204,6 +227,7 @@ findings_describe(const Finding *finding)
 
     brief_line(out, findings_badge(finding), headline);
     brief_line(out, "", cause);
+    put_losses(out, finding);
     for (unsigned i = 0; i <= GROUPS_SHOWN && (test = json_read_item(tests, i));
          i++) {
         const char *message = json_read_text(test, "message");

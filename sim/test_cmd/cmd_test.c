@@ -23,8 +23,8 @@ follow_baseline(Sweep *sweep, uint64_t wall_ns)
 
     if (suite_progress->parallel && !told) {
         g_autofree char *news =
-            g_strconcat("the tests run in parallel, so requests may not be "
-                        "judged; run them one by one: ",
+            g_strconcat("requests that overlap are not judged; if tests run "
+                        "in parallel, run them one by one: ",
                         suite_progress_serial_option(), NULL);
 
         sweep_tell(sweep, news);

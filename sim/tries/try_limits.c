@@ -154,8 +154,8 @@ add_run(JsonArray *limits, const TryRuns *runs)
     }
     if (runs->seen->overlaps > 0) {
         TRY_LIMITS_COUNT(limits, "parallel-tests", runs->seen->overlaps,
-                         "%u request%s of the tests overlapped others; run "
-                         "the tests one by one: %s",
+                         "%u request%s of the tests overlapped others; if "
+                         "tests run in parallel, run them one by one: %s",
                          runs->seen->overlaps,
                          runs->seen->overlaps == 1 ? "" : "s",
                          suite_progress_serial_option());

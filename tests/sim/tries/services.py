@@ -93,7 +93,7 @@ def api(route, table=None):
         beside(ship)
     else:
         try:
-            ask("store", "PUT /add/wipe" if route == "wipe" else f"PUT /set/{route}")
+            ask("store", {"wipe": "PUT /add/wipe", "both": "PUT /set/left/right"}.get(route, f"PUT /set/{route}"))
         except OSError:
             if FIXED:
                 raise

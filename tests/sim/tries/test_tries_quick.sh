@@ -20,6 +20,11 @@ expect 1 "$seedbed" retest --jobs 1 "$(dirname "$(grep -l 'doubled: store twice'
 says 'store twice gains 0 rows'
 cp "$srcdir/tests/sim/tries/services.py" .
 
+# All tables of a lost write are named.
+echo 'bug lost: store left, store right' | finds 1 both
+says 'but store left gains 0 rows'
+says 'also lost in: store right$'
+
 # Requests that come before faults may begin are named, and prove nothing.
 finds 2 half --set faults.start=ready --set 'nodes.groups.1.log.ready=late' \
     --set 'nodes.groups.1.command=python3 -S services.py api & sleep 2; echo late; wait' \

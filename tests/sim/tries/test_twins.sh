@@ -36,6 +36,10 @@ sqlite3 bound/results.sqlite "SELECT DISTINCT fault || ' ' || outcome || ' ' || 
 printf '%s\n' 'pairs-body suspect POST /edit/#' 'pairs-delete missed POST /edit/#' 'pairs-read suspect POST /join/#' \
     'pairs-update suspect POST /edit/#' 'twins survived GET /get-count/#' 'twins-held survived GET /get-count/#' | diff - found
 
+# A rough edge names the route that fails, which need not be the one that is held.
+try 0 'own rival' second
+says '^rough .*overlaps it: POST /rival$'
+
 # A job commits while the next request is open, and is no part of that.
 try 0 'batch grey' job
 [ "$(sqlite3 job/results.sqlite "SELECT test_request = '' FROM requests WHERE statement GLOB 'EXEC*'")" = 1 ] || fail 'the job is misplaced'

@@ -85,6 +85,11 @@ def claim(side):
     return 200 if sides[-1] == side else os._exit(1)
 
 
+def own():
+    with mutex:
+        return redis("SET owner a") and 200
+
+
 def watched():
     with mutex:
         began = time.monotonic()
@@ -137,6 +142,8 @@ ROUTES = {
     "left": lambda: claim("left"),
     "right": lambda: claim("right"),
     "index": lambda: unique("index", lambda: 500),
+    "own": own,
+    "rival": lambda: 500 if mutex.locked() else redis("SET owner b") and 200,
     # Each row has its own user, so these meet only with other ids and credentials.
     "edit": lambda row, field: edit(f"doc:{row}", field),
     "get-count": lambda row, _: redis(f"HSET doc:{row} b 1") and 200,
