@@ -608,6 +608,19 @@ is_unserial(Race *self)
     return true;
 }
 
+/* Says so if the statuses of an @order hide how its responses differ. */
+static const char *
+statuses_of(const Race *self, unsigned order)
+{
+    TryCase *base = self->base;
+    const char *statuses = try_case_statuses(base, &self->orders[order]);
+
+    return !self->fits[order] &&
+                   g_str_equal(statuses, try_case_statuses(base, base->tried))
+               ? TRY_CASE_TEXT(base, "%s with other content", statuses)
+               : statuses;
+}
+
 static void
 judge_at(TryCase *base, TryExperiment depth)
 {
@@ -666,12 +679,11 @@ judge_at(TryCase *base, TryExperiment depth)
         by_responses(&self);
     }
     for (size_t i = 0; i < base->ruling.n_symptoms; i++) {
-        TRY_CASE_ADD(
-            base, base->ruling.symptoms[i], notes,
-            "the responses are %s; in a row, they are %s%s%s",
-            try_case_statuses(base, tried), try_case_statuses(base, after),
-            self.twins ? "" : ", and in the other order ",
-            self.twins ? "" : try_case_statuses(base, &self.orders[1]));
+        TRY_CASE_ADD(base, base->ruling.symptoms[i], notes,
+                     "the responses are %s; in a row, they are %s%s%s",
+                     try_case_statuses(base, tried), statuses_of(&self, 0),
+                     self.twins ? "" : ", and in the other order ",
+                     self.twins ? "" : statuses_of(&self, 1));
     }
 }
 

@@ -297,6 +297,25 @@ START_TEST(test_only_forms_admit_behind_a_redirect)
 }
 END_TEST
 
+/* Without that, the other order would seem to explain the data. */
+START_TEST(test_note_tells_equal_statuses_apart)
+{
+    TryEvidence *evidence = evidence_of("seats:deposit interest");
+    TryAsked *other =
+        try_record_find(evidence, TRY_EXPERIMENT__SWAPPED, TRY_SIDE__TRIED)
+            ->answer;
+    TryRuling ruling;
+
+    other->content = _i ? (char *)"{\"error\": \"closed\"}" : other->content;
+    other->shape += (unsigned)_i;
+    ruling = try_rules_judge(&arena, evidence);
+    ck_assert_uint_eq(ruling.n_symptoms, 1);
+    ck_assert_int_eq(
+        g_str_has_suffix(ruling.symptoms[0]->notes[0], " with other content"),
+        _i);
+}
+END_TEST
+
 START_TEST(test_brackets_are_text)
 {
     TryEvidence *evidence = evidence_of("swallow");
@@ -393,6 +412,7 @@ main(int argc, char **argv)
     tcase_add_loop_test(rules, test_survey_confirms_no_rough_edge, 0, 2);
     tcase_set_timeout(rules, 60);
     tcase_add_loop_test(rules, test_routine_counts_routes, 0, 2);
+    tcase_add_loop_test(rules, test_note_tells_equal_statuses_apart, 0, 2);
     tcase_add_test(rules, test_ranks);
     tcase_add_test(rules, test_crash_needs_no_test);
     tcase_add_test(rules, test_unreadable_answer_proves_nothing);
