@@ -246,6 +246,7 @@ try_state_spends(const TryChange *change)
         g_autofree char *now = value_of(change, '+', g_tree_node_key(at));
 
         falls |= old && now && pattern_matches("^[\\d.]+$", now) &&
+                 !pattern_matches("(_id|Id)$", g_tree_node_key(at)) &&
                  g_ascii_strtod(old, NULL) > MAX(g_ascii_strtod(now, NULL), 1);
     }
     return falls;

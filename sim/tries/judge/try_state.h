@@ -81,7 +81,7 @@ GTree *try_state_columns(const TryChange *one, const TryChange *other,
                          GTree *ids);
 GTree *try_state_varying(Arena *arena, const TryStates *states,
                          const char *table, GTree *ids);
-/* Returns true if @change lowers a number that is no flag. */
+/* Returns true if @change lowers a number that is no flag and no reference. */
 bool try_state_spends(const TryChange *change);
 /* Lets @one differ only in the keys of @columns. */
 void try_state_narrow(Arena *arena, TryDifference *one, GTree *columns);
