@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Ends a test runner between two tests, so that it prints its usual report."""
 import os
+import sys
 
 MYPY = False
 if MYPY:
@@ -42,3 +43,15 @@ def pytest(module):  # type: (Any) -> None
         return old(item, log, nextitem)
 
     module.runtestprotocol = run
+
+
+def rewriter(module):  # type: (Any) -> None
+    """Keeps our finder ahead of pytest's, which may claim every module."""
+    old = module.install_importhook
+
+    def install(config):  # type: (Any) -> Any
+        hook = old(config)
+        sys.meta_path.sort(key=lambda one: type(one).__module__ != "sitecustomize")
+        return hook
+
+    module.install_importhook = install

@@ -13,6 +13,7 @@ if MYPY:
 
 # For each module of a framework, the hook and its function.
 HOOKS = {
+    "_pytest.assertion": ("runners", "rewriter"),
     "_pytest.runner": ("runners", "pytest"),
     "celery.app.task": ("marks", "celery"),
     "django.core.mail.backends.locmem": ("django", "mails"),

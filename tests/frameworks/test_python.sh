@@ -55,7 +55,8 @@ for part; do
         ;;
     sqlalchemy)
         cp "$srcdir/tests/frameworks/sqlalchemy/test_shop.py" app
-        with_postgres "$python -m pytest -p no:django test_shop.py"
+        # With this pattern, pytest itself imports the testclient.py of Starlette.
+        with_postgres "$python -m pytest -p no:django -o python_files=test*.py test_shop.py"
         finds 3 /flask /transport /starlette
         ;;
     harness)
