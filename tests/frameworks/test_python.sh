@@ -55,7 +55,7 @@ for part; do
         ;;
     sqlalchemy)
         cp "$srcdir/tests/frameworks/sqlalchemy/test_shop.py" app
-        # With this pattern, pytest itself imports the testclient.py of Starlette.
+        # With this pattern, pytest itself imports Starlette's test client.
         with_postgres "$python -m pytest -p no:django -o python_files=test*.py test_shop.py"
         finds 3 /flask /transport /starlette
         ;;
