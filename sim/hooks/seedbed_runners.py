@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Ends a test runner between two tests, so that it prints its usual report."""
+"""Hooks for test runners. A runner ends between two tests, so that it prints its usual report."""
 import os
 import sys
 
