@@ -230,11 +230,7 @@ take_twins(Findings *findings, sqlite3_stmt *row)
         return;
     }
     TRY_LIMITS_COUNT(json_node_get_array(findings->limits), "no-race",
-                     NUMBER(1), "no race was tried%s %s: %s",
-                     findings->experiments[TRY_METHOD__TWINS].struck > 0
-                         ? " at"
-                         : " at all; at",
-                     routes, TEXT(0));
+                     NUMBER(1), "no race was tried at %s: %s", routes, TEXT(0));
 }
 
 /* @row has the missed tries of one experiment, and their main reason. */

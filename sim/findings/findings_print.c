@@ -39,9 +39,10 @@ static void G_GNUC_PRINTF(3, 4)
 const char *
 findings_badge(const Finding *finding)
 {
-    return finding->level == FINDINGS_BUG ? "BUG"
-           : finding->rank < 0            ? "ROUGH"
-                                          : "SUSPECT";
+    return finding->red                     ? "FAILED"
+           : finding->level == FINDINGS_BUG ? "BUG"
+           : finding->rank < 0              ? "ROUGH"
+                                            : "SUSPECT";
 }
 
 const char *
@@ -278,7 +279,7 @@ put_red(GString *out, const Findings *findings)
                        findings->bugs + findings->suspects - findings->red);
     const char *path = NULL;
 
-    line(out, findings->broken ? "ERROR" : "BUG",
+    line(out, findings->broken ? "ERROR" : "FAILED",
          "%" PRIu64 " test%s failed %s", COUNT(findings->red), red->cause);
     for (unsigned i = 0; i < findings->red; i++) {
         g_assert(red[i].red);
@@ -417,14 +418,15 @@ put_next(GString *out, const Findings *findings)
 char *
 findings_counts(const Findings *findings)
 {
-    /* The red tests are shown as one bug. */
-    unsigned bugs = findings->bugs - findings->red + (findings->red > 0);
+    g_autofree char *red =
+        g_strdup_printf(", %" PRIu64 " failed test%s", COUNT(findings->red));
 
     return findings->broken
                ? g_strdup("the tests fail without faults, so nothing was tried")
-               : g_strdup_printf("%" PRIu64 " bug%s, %" PRIu64 " suspect%s",
-                                 COUNT(bugs),
-                                 COUNT(findings->suspects - findings->rough));
+               : g_strdup_printf("%" PRIu64 " bug%s, %" PRIu64 " suspect%s%s",
+                                 COUNT(findings->bugs - findings->red),
+                                 COUNT(findings->suspects - findings->rough),
+                                 findings->red > 0 ? red : "");
 }
 
 char *
@@ -432,6 +434,7 @@ findings_coverage(const Findings *findings)
 {
     const char *whose = findings->part->own_shards > 1 ? " of this shard" : "";
     int64_t passed = json_read_number(findings->baseline, "passed");
+    const FindingsExperiment *twins = &findings->experiments[TRY_METHOD__TWINS];
     GString *out = g_string_new(NULL);
 
     if (findings->rough_failing > 0) {
@@ -450,6 +453,9 @@ findings_coverage(const Findings *findings)
             findings->surveyed > 0 && findings->struck == 0
                 ? ", but only for races"
                 : "");
+    }
+    if (twins->tries > 0 && twins->struck == 0) {
+        g_string_append(out, " No race could be tried.");
     }
     if (findings->partial && findings->verdict == RUN_PASS) {
         g_string_append(out, " The pass is partial.");

@@ -14,6 +14,10 @@ const runners = {
         this.abort(); // only takes effect after the present group
         for (const test of args[1].parent.tests) test.pending = test.pending || !test.state;
       }
+      // Mocha names the error only at its end. It would have ended a server.
+      if (args[0] === 'fail' && args[2] && args[2].uncaught && args[2].name !== 'AssertionError') {
+        process.stderr.write(`Uncaught ${args[2].name}: ${args[2].message}\n`);
+      }
       return emit.apply(this, args);
     };
   },

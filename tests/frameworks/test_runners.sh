@@ -25,3 +25,9 @@ for command in 'python3 -m unittest' "PYTHONPATH=$FRAMEWORKS/runners-python pyth
     says ' 0 passed, [23] failed'
     says_not seedbed-marks
 done
+
+# The error is printed before the next test, so that a try can tell it from a hang.
+echo "it('a', done => { setTimeout(() => { throw Error('closed') }) }); it('b', () => console.log('next'))" >app/uncaught.js
+with_postgres "$bin/mocha uncaught.js 2>&1 | grep -m 1 -E 'Uncaught|next' | grep -x 'Uncaught Error: closed'"
+printf '# hooks: clients.0\n[]\n' >plan.yaml
+expect 0 "$seedbed" run s.yaml --plan plan.yaml --no-out

@@ -196,6 +196,18 @@ try_case_is_refused(const TryCase *self, const TryAsked *asked)
 }
 
 bool
+try_case_works_once(TryCase *self, const TryAsked *retry)
+{
+    const TryAsked *second = TRY_CASE_SEE(self, RETRY, AFTER)->retry;
+
+    return try_excuses_grant(self, TRY_EXCUSE_NO_SECOND,
+                             second != NULL && second->status[0] == '5' &&
+                                 g_str_equal(second->status, retry->status) &&
+                                 second->served == retry->served,
+                             NULL);
+}
+
+bool
 try_case_names_error(const TryFailure *failure)
 {
     TestWording says = test_wording_read(failure->message);

@@ -66,6 +66,9 @@ bool try_case_reads(const TryCase *self, const TryAsked *answer,
 /* Returns true if @got differs from @usual in more than new ids. */
 bool try_case_differs(const TryCase *self, const TryAsked *got,
                       const TryAsked *usual);
+/* Returns true if even without the fault, a second request gets the 5xx of
+ * @retry at the same place. */
+bool try_case_works_once(TryCase *self, const TryAsked *retry);
 /* Returns true if a test fails with the error of a driver, or a time-out. */
 bool try_case_names_error(const TryFailure *failure);
 /* Adds a suspect with the kind "CLASS: SUBJECT". If @class is NULL, it is the

@@ -668,6 +668,8 @@ after_failure(TryCase *self)
                  TRY_EXCUSE_RATE_LIMIT,
                  TRY_CASE_TEXT(self, "%s %s", second->status, second->content)),
              NULL)) ||
+        (second != NULL && !remains.half && remains.extra == NULL &&
+         try_case_works_once(self, again->retry)) ||
         (try_case_is_blind(self, again) && !refused)) {
         if (remains.half ||
             (remains.extra != NULL && !notes_failure(self, remains.extra))) {

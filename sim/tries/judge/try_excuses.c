@@ -128,6 +128,21 @@ by_redelivery(const Question *ask)
     return one->shown.messages ? LOWERS : DENIED;
 }
 
+/* A refusal acknowledges no work, but a message may undo an earlier one. */
+static Strength
+by_refusal(const Question *ask)
+{
+    const TryAsked *usual = ask->base->evidence->usual;
+    bool holds = !ask->column && !ask->base->races && usual != NULL &&
+                 usual->status[0] == '4' && !ask->base->evidence->background;
+
+    for (size_t i = 0; holds && i < ask->raw->n_all; i++) {
+        holds = ask->raw->all[i]->shown.messages &&
+                ask->raw->all[i]->fate == TRY_UNDONE;
+    }
+    return holds ? LISTS : DENIED;
+}
+
 /* A request that stores nothing may only fetch what its cache lacks. A refresh
  * token may work only once. */
 static Strength

@@ -157,6 +157,7 @@ by_no_return(TryCase *self)
                                              evidence->kills, evidence->route);
     }
     if (rank == 0 ||
+        (rank == 90 && try_case_works_once(self, self->tried->retry)) ||
         (evidence->timed
              ? TRY_CASE_SEE(self, LONG, TRIED)->back ||
                    (TRY_CASE_SEE(self, LONG, TRIED)->moved &&
@@ -223,6 +224,34 @@ by_hang(TryCase *self)
         self->tried->moved ? "%s is not answered before the tests give up"
                            : "%s is never answered",
         answer->name);
+}
+
+/* An unhandled error explains a hang, whose accepted entry stays valid. */
+static void
+by_abandoned_test(TryCase *self)
+{
+    const TryAsked *answer = self->tried->retry ?: self->tried->answer;
+    const TrySymptom *hang = NULL;
+    TrySymptom *crash;
+
+    if (answer != NULL && answer->status[0] == '\0' &&
+        !self->evidence->outage && self->tried->waited_ns > TRY_TIMES_HANG) {
+        by_hang(self);
+        hang = self->ruling.symptoms[0];
+    }
+    if (self->tried->last_words == NULL) {
+        return;
+    }
+    self->ruling.n_symptoms = 0;
+    crash = add_exit(self, self->tried->last_words, false);
+    crash->what = TRY_CASE_TEXT(
+        self, "%s leaves an error unhandled, which may end a server",
+        self->evidence->route);
+    TRY_CASE_ADD(self, crash, notes, "the test runner says: %s",
+                 self->tried->last_words->error);
+    if (hang != NULL) {
+        TRY_CASE_ADD(self, crash, was, "%s\n%s", hang->kind, hang->what);
+    }
 }
 
 /* Drops @symptom unless a test fails because of it, or it is @evident. */
@@ -555,19 +584,9 @@ judge_at(TryCase *self, TryExperiment depth)
     }
     /* Other tests have changed the state, so it cannot be judged. */
     if (self->tried->moved || self->after->moved) {
-        const TryAsked *answer = self->tried->retry ?: self->tried->answer;
-
         self->moved = true;
-        if (!self->after->moved && answer != NULL &&
-            answer->status[0] == '\0' && !self->evidence->outage &&
-            self->tried->waited_ns > TRY_TIMES_HANG) {
-            by_hang(self);
-        } else if (!self->after->moved && self->tried->last_words != NULL) {
-            add_exit(self, self->tried->last_words, false)->what =
-                TRY_CASE_TEXT(
-                    self,
-                    "%s leaves an error unhandled, which may end a server",
-                    self->evidence->route);
+        if (!self->after->moved) {
+            by_abandoned_test(self);
         }
         return true;
     }

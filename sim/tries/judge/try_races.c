@@ -508,8 +508,13 @@ harm_of_winners(const Race *self)
         return "two different requests are promised the same thing";
     }
     for (size_t i = 0; !gone && i < base->ruling.tables.n_all; i++) {
-        if (try_state_spends(&base->ruling.tables.all[i]->with)) {
-            return "an amount is deducted only once for both";
+        TryTaking taken = try_state_takes(&base->ruling.tables.all[i]->with);
+
+        if (taken != TRY_TAKES_NOTHING) {
+            return taken == TRY_TAKES_AMOUNT
+                       ? "an amount is deducted only once for both"
+                       : "both fill one empty reference; with different "
+                         "values, one would be lost";
         }
     }
     if (hands_out(base)) {

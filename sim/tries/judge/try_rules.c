@@ -77,10 +77,33 @@ set_level(const TryRuling *ruling, TrySymptom *symptom)
     }
 }
 
+/* Releases took each slug for a route, so other tables were routine, and a kind
+ * could name other tables. Its accepted entry must still match. */
 TryRuling
 try_rules_judge(Arena *arena, const TryEvidence *evidence)
 {
-    return try_rules_judge_biased(arena, evidence, (TryBias){0});
+    TryRuling now = try_rules_judge_biased(arena, evidence, (TryBias){0}), was;
+    TryEvidence older = *evidence;
+
+    if (now.wants || now.n_symptoms == 0 || *evidence->routine_was == '\0') {
+        return now;
+    }
+    older.routine = evidence->routine_was;
+    was = try_rules_judge_biased(arena, &older, (TryBias){0});
+    for (size_t i = 0; i < now.n_symptoms * was.n_symptoms; i++) {
+        TrySymptom *one = now.symptoms[i % now.n_symptoms];
+        const TrySymptom *old = was.symptoms[i / now.n_symptoms];
+
+        if (g_str_equal(one->class_, old->class_)) {
+            TRY_RECORD_ADD(arena, one, was,
+                           try_record_text(arena, "%s\n%s\n%s\n%s", old->kind,
+                                           old->what, old->route, old->part));
+            for (size_t k = 0; k < old->n_was; k++) {
+                TRY_RECORD_ADD(arena, one, was, old->was[k]);
+            }
+        }
+    }
+    return now;
 }
 
 TryRuling

@@ -235,21 +235,28 @@ try_state_columns(const TryChange *one, const TryChange *other, GTree *ids)
     return columns;
 }
 
-bool
-try_state_spends(const TryChange *change)
+TryTaking
+try_state_takes(const TryChange *change)
 {
     g_autoptr(GTree) columns = try_state_columns(change, &(TryChange){0}, NULL);
-    bool falls = false;
+    TryTaking most = TRY_TAKES_NOTHING;
 
     TRY_STATE_EACH (at, columns) {
         g_autofree char *old = value_of(change, '-', g_tree_node_key(at));
         g_autofree char *now = value_of(change, '+', g_tree_node_key(at));
 
-        falls |= old && now && pattern_matches("^[\\d.]+$", now) &&
-                 !pattern_matches("(_id|Id)$", g_tree_node_key(at)) &&
-                 g_ascii_strtod(old, NULL) > MAX(g_ascii_strtod(now, NULL), 1);
+        if (old == NULL || now == NULL) {
+            continue;
+        }
+        if (pattern_matches("(_id|Id)$", g_tree_node_key(at))) {
+            most = most ?: g_str_equal(old, "NULL") * TRY_TAKES_REFERENCE;
+        } else if (pattern_matches("^[\\d.]+$", now) &&
+                   g_ascii_strtod(old, NULL) >
+                       MAX(g_ascii_strtod(now, NULL), 1)) {
+            most = TRY_TAKES_AMOUNT;
+        }
     }
-    return falls;
+    return most;
 }
 
 GTree *

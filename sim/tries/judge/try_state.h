@@ -42,6 +42,13 @@ typedef struct TryChange {
     bool summed, messages;
 } TryChange;
 
+/* What an update takes, so that another request cannot have it. */
+typedef enum TryTaking {
+    TRY_TAKES_NOTHING,
+    TRY_TAKES_REFERENCE, /* it fills an empty one */
+    TRY_TAKES_AMOUNT,    /* it lowers a number that is no flag */
+} TryTaking;
+
 typedef struct TryDifference {
     TryShown shown;
     const TryTable *table;
@@ -81,8 +88,7 @@ GTree *try_state_columns(const TryChange *one, const TryChange *other,
                          GTree *ids);
 GTree *try_state_varying(Arena *arena, const TryStates *states,
                          const char *table, GTree *ids);
-/* Returns true if @change lowers a number that is no flag and no reference. */
-bool try_state_spends(const TryChange *change);
+TryTaking try_state_takes(const TryChange *change);
 /* Lets @one differ only in the keys of @columns. */
 void try_state_narrow(Arena *arena, TryDifference *one, GTree *columns);
 

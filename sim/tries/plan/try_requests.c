@@ -654,23 +654,25 @@ try_requests_unseen(const World *world, const Scenario *scenario)
     return found;
 }
 
+#define PLACE(one) (by_paths ? (one).test_request : (one).route)
+
 char *
-try_requests_routine(const GArray *requests)
+try_requests_routine(const GArray *requests, bool by_paths)
 {
     g_autoptr(GHashTable) counts = g_hash_table_new(NULL, NULL);
     const TryRequest *all = (const void *)requests->data;
     Listing self = {.counts = counts};
-    GString *text = g_string_new(NULL);
+    GString *text = g_string_new(by_paths ? " " : "");
     unsigned routes = 0;
 
     for (unsigned i = 0; i < requests->len; i++) {
-        routes += count(&self, hash_text(all[i].route, 0)) == 1;
+        routes += count(&self, hash_text(PLACE(all[i]), 0)) == 1;
     }
     for (unsigned i = 0; routes >= ROUTES_MIN && i < requests->len; i++) {
         uint64_t hash = hash_text(all[i].statement, 1);
 
         if (all[i].role <= READER_WRITES &&
-            count(&self, hash_text(all[i].route, hash)) == 1 &&
+            count(&self, hash_text(PLACE(all[i]), hash)) == 1 &&
             count(&self, hash) == routes * 2 / 3) {
             g_string_append_printf(text, "%s ", all[i].statement);
         }

@@ -115,8 +115,9 @@ GArray *try_requests_list(const World *world, const Scenario *scenario,
  * outside its requests. */
 unsigned try_requests_outside(const World *world);
 /* Returns the writes that two thirds of the routes make, such as a note of the
- * login. The caller owns the text. */
-char *try_requests_routine(const GArray *requests);
+ * login. @by_paths counts each slug as a route, and puts a space in front. The
+ * caller owns the text. */
+char *try_requests_routine(const GArray *requests, bool by_paths);
 /* Returns true if the tests have sent @exchange to get something done. */
 bool try_requests_is_test(const Exchange *exchange);
 /* Returns the request of the tests that has led to @exchange, or NULL. */

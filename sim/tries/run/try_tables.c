@@ -7,6 +7,7 @@
 
 #include "nodes/hash.h"
 #include "sim/containers/exchange_log.h"
+#include "sim/linux_util/pattern.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/stores/store_rows.h"
 #include "sim/stores/stores.h"
@@ -72,7 +73,7 @@ message_row(Arena *arena, SimTime date, const Exchange *one)
                         *value = g_match_info_fetch(match, 2);
         bool id = (g_str_equal(name, "id") || g_str_has_suffix(name, "_id") ||
                    g_str_has_suffix(name, "Id")) &&
-                  strpbrk(value, "123456789") != NULL;
+                  pattern_matches("[1-9]|[a-z].*[A-Z]|[A-Z]{2}[a-z]", value);
 
         g_string_append_printf(row, "\t%s=%s", name, id ? "#" : value);
     }

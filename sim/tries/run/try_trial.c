@@ -79,6 +79,9 @@ evidence_of(const TryRuns *runs, const Try *try)
     evidence.unread = baseline->state->unread;
     evidence.n_unread = baseline->state->n_unread;
     evidence.routine = runs->routine;
+    if (!g_str_equal(runs->routine_was + 1, runs->routine)) {
+        evidence.routine_was = runs->routine_was;
+    }
     return evidence;
 }
 

@@ -56,6 +56,8 @@ on_line(TryWatch *self, NodeId id, Slice bytes)
         if (self->uncaught == NULL && test_wording_matches(line, UNCAUGHT)) {
             self->uncaught = TRY_RECORD_NEW(self->arena, try_exit);
             self->uncaught->service = name_of(self, id);
+            self->uncaught->error = try_record_text(self->arena, "%.150s",
+                                                    line + strspn(line, " "));
         }
     }
     if (try_look_does(self->look, TRY_TELL) &&

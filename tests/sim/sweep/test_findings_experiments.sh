@@ -72,9 +72,10 @@ says '^unknown +no experiment that is on'
 
 echo '- {message: when, reason: only the note matters}' >known.yaml
 try 0 --set experiments.twins=strict --known known.yaml
-says '^note +no race was tried at all; at POST /a: .* one thread'
+says '^PASS .* No race could be tried'
+says '^note +no race was tried at POST /a: .* one thread'
 try 2 --set 'experiments={default: off, twins: on}' --set 'clients.0.command=sleep 2; sed s/POST/GET/ app.py | python3 -S - tests'
-says '^note +no race was tried at all; at GET /a'
+says '^note +no race was tried at GET /a'
 try 2 --set 'experiments={default: off, twins: on}' --set 'nodes.groups.api.command=sed s/200/400/ app.py | python3 -S - api' \
     --set 'clients.0.command=sleep 2; sed s/POST/GET/ app.py | python3 -S - tests'
 says '^note +no race was tried: the tests wait for no'

@@ -162,6 +162,9 @@ ROUTES = {
     "hasty": lambda: locked("SET lock 1 NX EX 5", DONE),
     "price": lambda: steps("SADD orders a", 'PUBLISH bills {"total":%s}' % (works("SCARD tags") or 0)),
     "announce": lambda: steps("SADD orders a", "PUBLISH bills a", last=insist),
+    "nobody": lambda: (works("PUBLISH bills a"), (404, "no listener"))[1],
+    "traced": lambda: steps(
+        "SADD orders a", 'PUBLISH bills {"requestId":"%s"}' % ("jvYeFE" if works("SCARD tags") else "k3xw9q")),
     "gap": lambda: steps("SADD orders a", "INCR bill:next", last=insist),
     "lucky": lambda: (works("PING") or os.urandom(9)) and steps(
         "SADD orders a", 'PUBLISH bills {"total":1,"pin":%d}' % os.urandom(1)[0]),
@@ -240,6 +243,7 @@ def tests():
     began = time.time()
     good = ask("POST /orders").decode() in ("saved", "saved 1", "да")
     good = good and ask("GET /orders") == b"1" and time.time() < began + 2
+    good = good or ROUTE == "nobody"
     if good:
         ask("GET /tags")
     print("1..1\n" + "not " * (not good) + "ok 1 - keeps the order")

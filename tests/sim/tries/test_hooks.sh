@@ -9,7 +9,7 @@ fragile_suite
 
 # The test that proves the bug fails behind all red ones.
 tested 1 --set clients.0.variables.RED=300
-[ "$(grep ^BUG stdout | cut -c 10-32 | xargs)" = 'POST /swallow answers 2 300 tests failed when t' ] ||
+[ "$(grep -E '^(BUG|FAILED)' stdout | cut -c 10-32 | xargs)" = 'POST /swallow answers 2 300 tests failed when t' ] ||
     fail "wrong findings: $(head -40 stdout)"
 [ "$(grep -c red_h$ stdout)" = 1 ] && [ "$(wc -l <stdout)" -lt 50 ] || fail "red tests fill the summary"
 tested 0 --set nodes.variables.FIXED=1

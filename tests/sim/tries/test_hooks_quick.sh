@@ -44,6 +44,7 @@ fragile_suite
 # An entry also accepts a test behind the first sixteen.
 echo '- {kind: "test: red_ig", reason: old}' >seedbed-known.yaml
 tested 1 --set nodes.variables.FIXED=1 --set clients.0.variables.RED=20 --for 1ms
-says '^BUG  *19 tests failed'
+says '^VIOLATED  0 bugs, 0 suspects, 19 failed tests\.'
+says '^FAILED  *19 tests failed'
 says 'red_ig <- old'
 says "left out 1 test that fails only with Seedbed's hooks: needs_rollback"

@@ -26,5 +26,5 @@ expect 0 "$seedbed" retest out
 : >fixed
 for way in serial plain; do
     tries 2 "$way /racy"
-    says 'no race was tried at all'
+    says 'No race could be tried'
 done
