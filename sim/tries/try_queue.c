@@ -183,7 +183,7 @@ add_turn(TryQueue *self, TryHistory *history, Try *try, TryRound round)
                       ? TRY_GLANCE
                       : TRY_CONFIRM;
     /* A renamed route has waited as long as its neighbour. */
-    if (!route_of(self, try->request)->renamed) {
+    if (self->had_record && !route_of(self, try->request)->renamed) {
         self->tried[round] = entry_of(history, try, round)->tried;
     }
     g_array_append_vals(
@@ -341,6 +341,7 @@ try_queue_new(const TryRuns *runs, const SweepOptions *options,
     const TryRequest *all = (const void *)runs->requests->data;
     g_autoptr(GString) rows = g_string_new("BEGIN IMMEDIATE;");
     TryQueue *self = g_new(TryQueue, 1);
+    unsigned fresh = 0;
 
     *self = (TryQueue){runs,
                        options,
@@ -364,6 +365,11 @@ try_queue_new(const TryRuns *runs, const SweepOptions *options,
         }
     }
     find_renamed(self, &history);
+    for (unsigned i = 0; self->length > 0 && i < runs->requests->len; i++) {
+        fresh += is_new(self, &history, &all[i], all[i].key);
+    }
+    /* The record of a few tests must not cost the whole suite its survey. */
+    self->had_record &= 2 * fresh <= runs->requests->len;
     for (unsigned i = 0; i < runs->tries->len; i++) {
         Try *try = &g_array_index(runs->tries, Try, i);
 

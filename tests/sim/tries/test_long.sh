@@ -53,3 +53,9 @@ try 1 --set clients.0.variables.ROUTES=blame --strict --set clients.0.variables.
 says '^VIOLATED  0 bugs, 0 suspects. --strict fails on 1 rough edge'
 try 0 --set clients.0.variables.ROUTES=blame --known rough.yaml
 says_not '^rough'
+
+# The record of a few tests leaves the survey of the whole suite in front.
+try 0 --record record --set clients.0.variables.ROUTES=safe
+try 1 --record record --set 'clients.0.variables.ROUTES=north south east west'
+says_not 'new statement'
+order '^POST /safe/# [^5]*POST /west/# [^5]*503'
