@@ -242,9 +242,10 @@ findings_describe(const Finding *finding)
         }
     }
     for (char **note = notes; *note != NULL; note++) {
-        g_autofree char *brief = finding->experiment == TRY_METHOD__LATE
-                                     ? findings_brief(*note)
-                                     : NULL;
+        g_autofree char *brief =
+            finding->experiment == TRY_METHOD__LATE || !strpbrk(*note, ":`")
+                ? findings_brief(*note)
+                : NULL;
 
         line(out, "", "%.200s", brief ?: *note);
     }
@@ -296,24 +297,24 @@ put_red(GString *out, const Findings *findings)
 static void
 put_excused(GString *out, JsonNode *excused)
 {
-    const char *names[GROUPS_SHOWN + 2] = {NULL};
+    g_auto(GStrv) names = g_new0(char *, GROUPS_SHOWN + 2);
     g_autofree char *list = NULL;
     unsigned count = 0, named = 0;
 
     for (JsonNode *one; (one = json_read_item(excused, count)); count++) {
-        const char *subject = json_read_text(one, "subject");
+        g_autofree char *subject =
+            findings_brief(json_read_text(one, "subject"));
 
         if (json_read_number(one, "guessed") && named <= GROUPS_SHOWN &&
-            !g_strv_contains(names, subject)) {
-            names[named] = named < GROUPS_SHOWN ? subject : "and more";
+            !g_strv_contains((const char **)names, subject)) {
+            names[named] =
+                g_strdup(named < GROUPS_SHOWN ? subject : "and more");
             named++;
         }
     }
-    list = g_strjoinv(", ", (char **)names);
+    list = g_strjoinv(", ", names);
     if (named > 0) {
-        g_autofree char *brief = findings_brief(list);
-
-        line(out, "excused", "only by a name or word: %s", brief);
+        line(out, "excused", "only by a name or word: %s", list);
     }
 }
 

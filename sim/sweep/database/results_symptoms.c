@@ -39,6 +39,9 @@ cause_of(const ResultsSymptom *one)
     if (IS(one->class, "twins pairs") && *one->error) {
         return g_strjoin("\n", "~", one->error, one->cause, NULL);
     }
+    if (g_str_has_prefix(one->error, "noted in ")) {
+        return g_strjoin("\n", "~", one->error, NULL);
+    }
     return *one->table &&
                    IS(one->class, "lost doubled other wrong-value left-behind")
                ? g_strjoin("\n", "~", one->class, one->route, one->table,

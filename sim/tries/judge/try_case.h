@@ -10,6 +10,8 @@
 #define TRY_CASE_SEE(self, experiment, side)                                   \
     try_case_see(self, TRY_EXPERIMENT__##experiment, TRY_SIDE__##side)
 #define TRY_CASE_TEXT(self, ...) try_record_text((self)->arena, __VA_ARGS__)
+/* A redirect to such a place is a refusal. */
+#define TRY_CASE_LOGIN "(?i)(log|sign).?in"
 /* Adds a text to the `notes` or to `was`. */
 #define TRY_CASE_ADD(self, symptom, field, ...)                                \
     TRY_RECORD_ADD((self)->arena, symptom, field,                              \

@@ -307,15 +307,16 @@ prove_lost_commit(TryCase *self, TrySymptom *lost)
 }
 
 /* A job that records its failure has admitted it. That must not hide the same
- * loss without a record, so it has its own kind. */
+ * loss without a record, so it has its own kind. All that follows from such a
+ * failure is one finding, whichever request the tests were making. */
 static void
-set_noted(TryCase *self, TrySymptom *symptom, const char *table)
+set_noted(TryCase *self, TrySymptom *symptom, const TryDifference *record)
 {
     TRY_CASE_ADD(self, symptom, was, "%s\n%s", symptom->kind, symptom->what);
     symptom->kind = TRY_CASE_TEXT(self, "%s, noted", symptom->kind);
-    symptom->what =
-        TRY_CASE_TEXT(self, "%s; %s notes a failure", symptom->what, table);
-    symptom->error = (char *)"noted";
+    symptom->what = TRY_CASE_TEXT(self, "%s; %s notes a failure", symptom->what,
+                                  record->shown.table);
+    symptom->error = TRY_CASE_TEXT(self, "noted in %s", record->word);
     symptom->doubtful = true;
     symptom->rank /= 2;
 }
@@ -327,6 +328,7 @@ after_success(TryCase *self, size_t first)
     TrySymptom *lost =
         add_tables(self, "lost", MISSING, self->claim > ANSWER_ALIKE ? 50 : 75);
     const TryDifference *queue = lost != NULL ? backlog(self) : NULL;
+    bool job = queue == NULL;
 
     if (queue != NULL) {
         make_pending(self, lost, queue);
@@ -338,12 +340,18 @@ after_success(TryCase *self, size_t first)
     if (lost != NULL && queue == NULL) {
         prove_lost_commit(self, lost);
     }
-    for (size_t i = 0; queue == NULL && i < self->ruling.tables.n_all; i++) {
+    /* A job in the application's process seems to serve the open request. */
+    for (size_t i = next; i < self->ruling.n_symptoms; i++) {
+        job &= self->evidence->background ||
+               self->ruling.symptoms[i]->doubtful ||
+               self->ruling.symptoms[i]->proof == TRY_PROOF__UNPROVEN;
+    }
+    for (size_t i = 0; job && i < self->ruling.tables.n_all; i++) {
         const TryDifference *one = self->ruling.tables.all[i];
 
-        while (self->evidence->background && one->notes_failure &&
-               !one->is_side && next < self->ruling.n_symptoms) {
-            set_noted(self, self->ruling.symptoms[next++], one->shown.table);
+        while (one->notes_failure && !one->is_side &&
+               next < self->ruling.n_symptoms) {
+            set_noted(self, self->ruling.symptoms[next++], one);
         }
     }
 }

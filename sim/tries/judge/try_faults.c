@@ -307,8 +307,10 @@ by_status(TryCase *self)
         self, "wrong-status",
         TRY_CASE_TEXT(self, "%s answers %s, if %s fails", answer->service,
                       answer->status, self->evidence->service),
-        !mild && answer->status[0] < usual->status[0] ? 80
-                                                      : TRY_ROUGH_RESPONSE);
+        !mild && answer->status[0] < usual->status[0] &&
+                !pattern_matches(TRY_CASE_LOGIN, answer->location)
+            ? 80
+            : TRY_ROUGH_RESPONSE);
 
     symptom->service = answer->service;
     symptom->route = answer->name;

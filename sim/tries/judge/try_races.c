@@ -460,6 +460,10 @@ by_state(Race *self)
                                                                        : 70);
     symptom->proof = guarded ? TRY_PROOF__GUARD : TRY_PROOF__UNPROVEN;
     symptom->doubtful = wrong->excuse != TRY_EXCUSE_NONE;
+    if (!self->twins && wrong->wanted < 0 && wrong->got == 0 && !lost) {
+        TRY_CASE_ADD(base, symptom, notes,
+                     "the deleted row is still there, or is back");
+    }
     wrong->is_side &= !(have_both_won(self) && hands_out(base));
     if (base->proven) {
         /* Unless the refusal reads the table, that may really be a log. */
@@ -527,7 +531,7 @@ harm_of_winners(const Race *self)
     }
     return !pattern_matches(NO_LOGIN, base->evidence->route) &&
                    (g_str_equal(refusal->status, "401") ||
-                    pattern_matches("(?i)(log|sign).?in", refusal->location))
+                    pattern_matches(TRY_CASE_LOGIN, refusal->location))
                ? "both pass a login for one use"
                : NULL;
 }

@@ -82,6 +82,28 @@ takes_part(JsonNode *story, JsonNode *read)
     return found;
 }
 
+/* If in a row the second request writes nothing, one of its last reads is the
+ * check that stops it. Otherwise, the table of the harm decides. */
+static int
+weight_of(JsonNode *finding, JsonNode *read)
+{
+    JsonNode *one, *row = json_read_member(json_read_member(finding, "without"),
+                                           "exchanges");
+    int place = 0;
+
+    for (unsigned i = 0; (one = json_read_item(row, i)) != NULL; i++) {
+        if (json_read_number(one, "twin") != 2 ||
+            json_read_number(one, "of_test")) {
+            continue;
+        }
+        if (has(one, "role", "writes") || has(one, "role", "commits")) {
+            return fit_of(finding, read);
+        }
+        place = has(one, "name", json_read_text(read, "name")) ? (int)i : place;
+    }
+    return 8 * place + fit_of(finding, read);
+}
+
 /* Returns a read that both twins pass before @write is committed, or NULL. */
 static JsonNode *
 read_of(JsonNode *finding, JsonNode *story, JsonNode *write)
@@ -111,7 +133,7 @@ read_of(JsonNode *finding, JsonNode *story, JsonNode *write)
                 (uint64_t)json_read_number(other, "ended_ns") < committed &&
                 takes_part(story, one) &&
                 (best == NULL ||
-                 fit_of(finding, one) >= fit_of(finding, best))) {
+                 weight_of(finding, one) >= weight_of(finding, best))) {
                 best = one;
             }
         }

@@ -97,6 +97,7 @@ ROUTES = {
     "rename": lambda: put("free = 0") if get("free") else 404,
     "redeem": lambda: put("free = 0") and f"/home\r\nSet-Cookie: key={os.urandom(9).hex()}" if get("free") else 404,
     "open": lambda: attempt(lambda: get("free") and 403, lambda: 200),
+    "gate": lambda: attempt(lambda: get("free") and 403, lambda: "/login?next=1"),
     "cancel": lambda: 404 if get("a") else put("free = 0 WHERE free = 1") and put("a = 1") or 500,
     "drop": lambda: 404 if dropped else sql("DELETE FROM shows") and (dropped.append(1) or 200) or 500,
     "picky": lambda: 500 if has("tickets") else add("tickets"),

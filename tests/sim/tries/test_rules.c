@@ -412,6 +412,18 @@ START_TEST(test_kind_of_other_routine_stays)
 }
 END_TEST
 
+/* A job's statement may seem to serve the request that is open. */
+START_TEST(test_noted_failure_needs_no_background)
+{
+    TryEvidence *evidence = evidence_of("confess");
+
+    evidence->background = false;
+    ck_assert_str_eq(ruling_of(evidence),
+                     "suspect lost: redis receipts, noted; suspect other: "
+                     "redis state, noted");
+}
+END_TEST
+
 int
 main(int argc, char **argv)
 {
@@ -436,6 +448,7 @@ main(int argc, char **argv)
     tcase_add_loop_test(rules, test_routine_counts_routes, 0, 2);
     tcase_add_loop_test(rules, test_kind_of_other_routine_stays, 0, 2);
     tcase_add_loop_test(rules, test_note_tells_equal_statuses_apart, 0, 2);
+    tcase_add_test(rules, test_noted_failure_needs_no_background);
     tcase_add_test(rules, test_ranks);
     tcase_add_test(rules, test_crash_needs_no_test);
     tcase_add_test(rules, test_unreadable_answer_proves_nothing);

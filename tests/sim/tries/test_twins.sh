@@ -77,3 +77,8 @@ done
 says 'the server may have only one thread'
 expect 2 "$seedbed" retest pair/findings/* -j1
 says 'the server may have only one thread'
+
+# The check is the read that stops a second request in a row, whatever else reads the doubled table.
+fix none
+try 1 voucher voucher
+says 'both pass EXISTS spent .*LPUSH gifts'

@@ -130,6 +130,7 @@ ROUTES = {
     "crash": lambda: unique("crash", lambda: os._exit(1)),
     "names": lambda: unique("names", lambda: 201),
     "clubs": lambda: 409 if redis("LLEN clubs") != "0" else store("clubs"),  # the caller
+    "voucher": lambda: 400 if redis("EXISTS spent") == "1" else redis("LLEN gifts") and redis("SET spent 1") and store("gifts"),
     "memos": lambda: redis("LLEN memos") and store("memos"),
     "paid": lambda: hook("paid", False),
     "title": lambda: edit("page", "a"),
