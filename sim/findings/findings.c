@@ -33,7 +33,8 @@ has_text(GPtrArray *texts, const char *text)
     return g_ptr_array_find_with_equal_func(texts, text, g_str_equal, NULL);
 }
 
-Finding *
+/* Returns the finding of the tries that has a symptom of @kind, or NULL. */
+static Finding *
 findings_of_kind(const Findings *findings, const char *kind)
 {
     for (unsigned i = 0; i < findings->all->len; i++) {

@@ -100,8 +100,6 @@ Findings *findings_read(const char *folder, const SweepOutcome *outcome,
 void findings_free(Findings *findings);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(Findings, findings_free)
 
-/* Returns the finding of the tries that has a symptom of @kind, or NULL. */
-Finding *findings_of_kind(const Findings *findings, const char *kind);
 /* Returns the static words that go before the text of one of the `limits`. */
 const char *findings_limit_label(JsonNode *limit);
 

@@ -314,7 +314,7 @@ put_excused(GString *out, JsonNode *excused)
     }
     list = g_strjoinv(", ", names);
     if (named > 0) {
-        line(out, "excused", "only by a name or word: %s", list);
+        line(out, "excused", "only by a guess: %s", list);
     }
 }
 
@@ -455,7 +455,8 @@ findings_coverage(const Findings *findings)
                 ? ", but only for races"
                 : "");
     }
-    if (twins->tries > 0 && twins->struck == 0) {
+    if (twins->tries > 0 &&
+        twins->struck + findings->experiments[TRY_METHOD__PAIRS].struck == 0) {
         g_string_append(out, " No race could be tried.");
     }
     if (findings->partial && findings->verdict == RUN_PASS) {

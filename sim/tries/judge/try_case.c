@@ -200,11 +200,13 @@ try_case_works_once(TryCase *self, const TryAsked *retry)
 {
     const TryAsked *second = TRY_CASE_SEE(self, RETRY, AFTER)->retry;
 
-    return try_excuses_grant(self, TRY_EXCUSE_NO_SECOND,
-                             second != NULL && second->status[0] == '5' &&
-                                 g_str_equal(second->status, retry->status) &&
-                                 second->served == retry->served,
-                             NULL);
+    return try_excuses_grant(
+        self, TRY_EXCUSE_NO_SECOND,
+        second != NULL &&
+            try_excuses_match(TRY_EXCUSE_NO_SECOND, second->status) &&
+            g_str_equal(second->status, retry->status) &&
+            second->served == retry->served,
+        NULL);
 }
 
 bool

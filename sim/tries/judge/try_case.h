@@ -11,7 +11,7 @@
     try_case_see(self, TRY_EXPERIMENT__##experiment, TRY_SIDE__##side)
 #define TRY_CASE_TEXT(self, ...) try_record_text((self)->arena, __VA_ARGS__)
 /* A redirect to such a place is a refusal. */
-#define TRY_CASE_LOGIN "(?i)(log|sign).?in"
+#define TRY_CASE_LOGIN "(?i)^[^?]*(?<![a-z])(log|sign)[_-]?in(?![a-z])"
 /* Adds a text to the `notes` or to `was`. */
 #define TRY_CASE_ADD(self, symptom, field, ...)                                \
     TRY_RECORD_ADD((self)->arena, symptom, field,                              \

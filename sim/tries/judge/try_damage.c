@@ -317,8 +317,12 @@ set_noted(TryCase *self, TrySymptom *symptom, const TryDifference *record)
     symptom->what = TRY_CASE_TEXT(self, "%s; %s notes a failure", symptom->what,
                                   record->shown.table);
     symptom->error = TRY_CASE_TEXT(self, "noted in %s", record->word);
-    symptom->doubtful = true;
-    symptom->rank /= 2;
+    /* A response that claims the work as done still proves a bug. */
+    if (self->evidence->background || symptom->doubtful ||
+        symptom->proof == TRY_PROOF__UNPROVEN) {
+        symptom->doubtful = true;
+        symptom->rank /= 2;
+    }
 }
 
 static void
@@ -328,7 +332,6 @@ after_success(TryCase *self, size_t first)
     TrySymptom *lost =
         add_tables(self, "lost", MISSING, self->claim > ANSWER_ALIKE ? 50 : 75);
     const TryDifference *queue = lost != NULL ? backlog(self) : NULL;
-    bool job = queue == NULL;
 
     if (queue != NULL) {
         make_pending(self, lost, queue);
@@ -340,13 +343,7 @@ after_success(TryCase *self, size_t first)
     if (lost != NULL && queue == NULL) {
         prove_lost_commit(self, lost);
     }
-    /* A job in the application's process seems to serve the open request. */
-    for (size_t i = next; i < self->ruling.n_symptoms; i++) {
-        job &= self->evidence->background ||
-               self->ruling.symptoms[i]->doubtful ||
-               self->ruling.symptoms[i]->proof == TRY_PROOF__UNPROVEN;
-    }
-    for (size_t i = 0; job && i < self->ruling.tables.n_all; i++) {
+    for (size_t i = 0; queue == NULL && i < self->ruling.tables.n_all; i++) {
         const TryDifference *one = self->ruling.tables.all[i];
 
         while (one->notes_failure && !one->is_side &&

@@ -134,7 +134,8 @@ by_refusal(const Question *ask)
 {
     const TryAsked *usual = ask->base->evidence->usual;
     bool holds = !ask->column && !ask->base->races && usual != NULL &&
-                 usual->status[0] == '4' && !ask->base->evidence->background;
+                 HAS(REFUSED, usual->status) &&
+                 !ask->base->evidence->background;
 
     for (size_t i = 0; holds && i < ask->raw->n_all; i++) {
         holds = ask->raw->all[i]->shown.messages &&

@@ -250,7 +250,8 @@ by_abandoned_test(TryCase *self)
     TRY_CASE_ADD(self, crash, notes, "the test runner says: %s",
                  self->tried->last_words->error);
     if (hang != NULL) {
-        TRY_CASE_ADD(self, crash, was, "%s\n%s", hang->kind, hang->what);
+        TRY_CASE_ADD(self, crash, was, "%s\n%s\n%s\n", hang->kind, hang->what,
+                     hang->route);
     }
 }
 

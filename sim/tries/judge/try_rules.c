@@ -90,6 +90,10 @@ try_rules_judge(Arena *arena, const TryEvidence *evidence)
     }
     older.routine = evidence->routine_was;
     was = try_rules_judge_biased(arena, &older, (TryBias){0});
+    if (was.wants) {
+        was.signs = NULL;
+        return was;
+    }
     for (size_t i = 0; i < now.n_symptoms * was.n_symptoms; i++) {
         TrySymptom *one = now.symptoms[i % now.n_symptoms];
         const TrySymptom *old = was.symptoms[i / now.n_symptoms];

@@ -71,9 +71,10 @@ message_row(Arena *arena, SimTime date, const Exchange *one)
     for (; g_match_info_matches(match); g_match_info_next(match, NULL)) {
         g_autofree char *name = g_match_info_fetch(match, 1),
                         *value = g_match_info_fetch(match, 2);
-        bool id = (g_str_equal(name, "id") || g_str_has_suffix(name, "_id") ||
-                   g_str_has_suffix(name, "Id")) &&
-                  pattern_matches("[1-9]|[a-z].*[A-Z]|[A-Z]{2}[a-z]", value);
+        bool id =
+            (g_str_equal(name, "id") || g_str_has_suffix(name, "_id") ||
+             g_str_has_suffix(name, "Id")) &&
+            pattern_matches("[1-9]|[a-z][A-Z](?![a-z])|[A-Z]{2}[a-z]", value);
 
         g_string_append_printf(row, "\t%s=%s", name, id ? "#" : value);
     }

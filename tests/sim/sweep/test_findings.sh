@@ -101,7 +101,7 @@ changed 1 "$random $noted UPDATE runs SET signature = 'test: u' WHERE seed = 2"
 says ' 1 bug, 1 suspect'
 changed 1 "UPDATE request_tries SET excused = json_array(json_object('excuse', 'a', 'subject', 'x'),
     json_object('excuse', 'b', 'reason', '<why>', 'subject', 'y', 'guessed', json('true')))"
-says '^excused +only by a name or word: y$'
+says '^excused +only by a guess: y$'
 grep -q 'differences</h2>.*b (a guess): &lt;why' judged/report.html || fail "the guess is not first"
 # An older build has stored no symptoms.
 changed 1 'DROP TABLE try_symptoms; ALTER TABLE request_tries DROP excused'

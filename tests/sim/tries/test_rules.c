@@ -209,6 +209,8 @@ END_TEST
 static const char *const lowered[][4] = {
     {"seats:quiet", "db tickets", "db log", "suspect lost: db log"},
     {"seats:quiet", "db tickets", "db session", "suspect lost: db session"},
+    {"seats:gate", "/login", "/blog/index",
+     "suspect wrong-status: api answers 302, if db fails"},
     {"seats:withdraw", "balance=", "owner_id=", "rough twins: POST /withdraw"},
     {"seats:visit", "db event_tickets", "db session",
      "rough twins: db session"}};
