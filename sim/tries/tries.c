@@ -258,8 +258,9 @@ take(Tries *self, const PoolAnswer *answer)
     (void)results_numbers(
         self->results,
         RESULTS_SYMPTOMS
-        "SELECT sum(bug AND tried), sum(NOT bug AND top >= 0), sum(bug AND"
-        "  folder) FROM (SELECT max(rank) AS top, max(request) AS tried,"
+        "SELECT sum(bug AND open), sum(NOT bug AND open AND top >= 0),"
+        "  sum(bug AND folder) FROM (SELECT max(rank) AS top,"
+        "  max(request > 0 AND entry = 0) AS open,"
         "  max(level = 'bug') AS bug, max" GETS_FOLDER " AS folder"
         "  FROM symptoms GROUP BY finding)",
         counts, 3, NULL);

@@ -700,7 +700,8 @@ after_failure(TryCase *self)
         symptom->class_ = (char *)"needs-retry";
         symptom->kind =
             TRY_CASE_TEXT(self, "needs-retry: %s", self->evidence->caller);
-        symptom->rank = TRY_ROUGH_RETRY;
+        /* Others act on a message, whether or not the client retries. */
+        symptom->rank = remains.done->shown.messages ? 45 : TRY_ROUGH_RETRY;
         TRY_CASE_ADD(self, symptom, notes,
                      "sent again, it gets %s, and the state is then %s",
                      status_of(again->retry),

@@ -249,6 +249,10 @@ by_abandoned_test(TryCase *self)
         self->evidence->route);
     TRY_CASE_ADD(self, crash, notes, "the test runner says: %s",
                  self->tried->last_words->error);
+    if (self->evidence->outage) {
+        TRY_CASE_ADD(self, crash, notes,
+                     "the error may also come from a connection of the tests");
+    }
     if (hang != NULL) {
         TRY_CASE_ADD(self, crash, was, "%s\n%s\n%s\n", hang->kind, hang->what,
                      hang->route);

@@ -517,7 +517,7 @@ harm_of_winners(const Race *self)
         if (taken != TRY_TAKES_NOTHING) {
             return taken == TRY_TAKES_AMOUNT
                        ? "an amount is deducted only once for both"
-                       : "both fill one empty reference; with different "
+                       : "both fill one empty column; with different "
                          "values, one would be lost";
         }
     }

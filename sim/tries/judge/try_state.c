@@ -248,9 +248,11 @@ try_state_takes(const TryChange *change)
         if (old == NULL || now == NULL) {
             continue;
         }
-        if (pattern_matches("(_id|Id)$", g_tree_node_key(at))) {
-            most = most ?: g_str_equal(old, "NULL") * TRY_TAKES_REFERENCE;
-        } else if (pattern_matches("^[\\d.]+$", now) &&
+        if (g_str_equal(old, "NULL") &&
+            !pattern_matches("^(TIME|(t|f|true|false)$)", now)) {
+            most = most ?: TRY_TAKES_PLACE;
+        } else if (!pattern_matches("(_id|Id)$", g_tree_node_key(at)) &&
+                   pattern_matches("^[\\d.]+$", now) &&
                    g_ascii_strtod(old, NULL) >
                        MAX(g_ascii_strtod(now, NULL), 1)) {
             most = TRY_TAKES_AMOUNT;

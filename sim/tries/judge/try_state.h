@@ -45,8 +45,8 @@ typedef struct TryChange {
 /* What an update takes, so that another request cannot have it. */
 typedef enum TryTaking {
     TRY_TAKES_NOTHING,
-    TRY_TAKES_REFERENCE, /* it fills an empty one */
-    TRY_TAKES_AMOUNT,    /* it lowers a number that is no flag */
+    TRY_TAKES_PLACE, /* it fills an empty column, but not with a time or flag */
+    TRY_TAKES_AMOUNT, /* it lowers a number that is no flag */
 } TryTaking;
 
 typedef struct TryDifference {

@@ -162,6 +162,7 @@ ROUTES = {
     "hasty": lambda: locked("SET lock 1 NX EX 5", DONE),
     "price": lambda: steps("SADD orders a", 'PUBLISH bills {"total":%s}' % (works("SCARD tags") or 0)),
     "announce": lambda: steps("SADD orders a", "PUBLISH bills a", last=insist),
+    "ghost": lambda: steps("PUBLISH bills a", "SADD orders a"),
     "nobody": lambda: (works("PUBLISH bills a"), (404, "no listener"))[1],
     "traced": lambda: steps(
         "SADD orders a", 'PUBLISH bills {"requestId":"%s"}' % ("jvYeFE" if works("SCARD tags") else "k3xw9q")),

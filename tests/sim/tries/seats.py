@@ -11,7 +11,7 @@ CALLS = os.environ["ROUTE"].split()
 dropped = []
 codes, states = ["Uzq0o", "tFjLS"], ["InReview", "Approved"]
 SCHEMA = """CREATE TABLE shows AS SELECT 7 id, 1 free, 1 attempts_left, 0 failed_logins, 0 version, 0 cents, 0 a, 0 b, 0 history,
-    100 balance, 0 label_id, ''::text note, NULL::int owner_id;
+    100 balance, 0 label_id, ''::text note, NULL::int driver;
     CREATE TABLE folders (name text PRIMARY KEY); CREATE TABLE pulse AS SELECT 0 beat;""" + "".join(
     f"CREATE TABLE {name} (id serial, what text);" for name in "tickets event_tickets audit_log refunds visits".split())
 
@@ -114,7 +114,7 @@ ROUTES = {
     "enter": lambda: put("free = 0") if get("free") else 401,
     "password": lambda: ROUTES["enter"](),
     "withdraw": lambda: put("balance = 0") if get("balance") else 402,
-    "claim": lambda: 409 if get("count(owner_id)") else put("owner_id = 4"),
+    "claim": lambda: 409 if get("count(driver)") else put("driver = 4"),
     "mocked": lambda: 500 if dropped else dropped.append(1) or add("tickets"),
     "sulk": lambda: 422 if dropped else attempt(lambda: get("free") and 200, lambda: dropped.append(1) or 422),
     "grumble": lambda: attempt(lambda: get("free") and 200, lambda: 422),
