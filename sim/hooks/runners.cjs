@@ -16,7 +16,7 @@ const runners = {
       }
       // Mocha names the error only at its end. It would have ended a server.
       if (args[0] === 'fail' && args[2] && args[2].uncaught && args[2].name !== 'AssertionError') {
-        process.stderr.write(`Uncaught ${args[2].name}: ${args[2].message}\n`);
+        console.error(`Uncaught ${args[2].name}: ${args[2].message}`);
       }
       return emit.apply(this, args);
     };

@@ -1,13 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Two requests at once must give the responses and the state of one of their
  * serial orders. A request that has failed may count as never sent. */
+#include "sim/tries/judge/try_races.h"
+
 #include <string.h>
 
 #include "sim/requests/reader.h"
-#include "sim/tries/judge/try_case.h"
-
-#define EXCUSED(self, excuse, holds, table)                                    \
-    try_excuses_grant(self, TRY_EXCUSE_##excuse, holds, table)
 
 #define BOTH_WIN "both succeed, but in a row, the second is refused"
 /* All but cookies, and long strings of JSON that are no times or sentences. */
@@ -70,10 +68,8 @@ fits(TryCase *self, const TryObservation *order)
            is_like(self, self->tried->retry, order->retry);
 }
 
-/* Returns the table to report, or NULL. Of doubled ones, those with more
- * rows or a longer name mostly follow from the others. */
-static TryDifference *
-culprit(const TryCase *self, unsigned other_fates)
+TryDifference *
+try_races_culprit(const TryCase *self, unsigned other_fates)
 {
     const TryDifferences *found = &self->ruling.tables;
     TryDifference *best = NULL;
@@ -101,10 +97,8 @@ has_both(const TryObservation *seen)
     return seen->answer != NULL && seen->retry != NULL && !seen->moved;
 }
 
-/* Returns the run with a pause between the two, and with other luck, or NULL if
- * the tests do not allow that. */
-static const TryObservation *
-with_pause(TryCase *self)
+const TryObservation *
+try_races_paused(TryCase *self)
 {
     const TryObservation *seen = TRY_CASE_SEE(self, RETRY, AFTER);
 
@@ -112,9 +106,8 @@ with_pause(TryCase *self)
                                                                       : NULL;
 }
 
-/* Returns false if the runs of @depth cannot be compared. */
-static bool
-begin(TryCase *self, TryExperiment depth)
+bool
+try_races_begin(TryCase *self, TryExperiment depth)
 {
     const TryObservation *before = TRY_CASE_SEE(self, QUICK, BEFORE);
 
@@ -132,9 +125,9 @@ begin(TryCase *self, TryExperiment depth)
            !try_case_is_blind(self, before);
 }
 
-/* Creating and deleting a row have different races. Paths may have names. */
-static TrySymptom *
-add(TryCase *self, const TryDifference *table, const char *words, int rank)
+TrySymptom *
+try_races_add(TryCase *self, const TryDifference *table, const char *words,
+              int rank)
 {
     bool pair = self->evidence->method == TRY_METHOD__PAIRS;
     const char *route = self->evidence->route;
@@ -169,9 +162,8 @@ add(TryCase *self, const TryDifference *table, const char *words, int rank)
     return symptom;
 }
 
-/* Returns true if a service has ended. */
-static bool
-by_exit(TryCase *self)
+bool
+try_races_exit(TryCase *self)
 {
     const TryExit *crash =
         self->tried->n_exits > 0 ? self->tried->exits[0] : NULL;
@@ -180,11 +172,11 @@ by_exit(TryCase *self)
     if (crash == NULL || self->after->n_exits > 0) {
         return false;
     }
-    symptom =
-        add(self, NULL,
-            TRY_CASE_TEXT(self, "%s exits%s%.200s", crash->service,
-                          crash->what[0] != '\0' ? ": " : "", crash->what),
-            crash->stays ? 100 : 59);
+    symptom = try_races_add(
+        self, NULL,
+        TRY_CASE_TEXT(self, "%s exits%s%.200s", crash->service,
+                      crash->what[0] != '\0' ? ": " : "", crash->what),
+        crash->stays ? 100 : 59);
     symptom->service = crash->service;
     symptom->error = crash->error;
     symptom->part = symptom->frame = crash->frame;
@@ -221,17 +213,17 @@ by_error(Race *self, unsigned index)
          EXCUSED(base, DELAY, only_held(self)->answer->trouble, NULL))) {
         return;
     }
-    symptom =
-        add(base, NULL,
-            TRY_CASE_TEXT(base, "%s gets %s",
-                          self->lost[0] && self->lost[1] &&
-                                  response(base->tried, 1 - index)->trouble
-                              ? "each"
-                          : self->twins ? "one"
-                          : index == 0  ? "the first"
-                                        : "the second",
-                          got->status[0] ? got->status : "no response"),
-            TRY_ROUGH_OVERLAP);
+    symptom = try_races_add(
+        base, NULL,
+        TRY_CASE_TEXT(base, "%s gets %s",
+                      self->lost[0] && self->lost[1] &&
+                              response(base->tried, 1 - index)->trouble
+                          ? "each"
+                      : self->twins ? "one"
+                      : index == 0  ? "the first"
+                                    : "the second",
+                      got->status[0] ? got->status : "no response"),
+        TRY_ROUGH_OVERLAP);
     symptom->kind = TRY_CASE_TEXT(base, "%s: 5xx %s %s", symptom->class_,
                                   gone ? "beside" : "at",
                                   response(base->tried, index ^ gone)->name);
@@ -336,7 +328,7 @@ unlike_both(TryCase *self, const TryObservation *const *allowed,
         table->harmless |=
             table->fate != TRY_DONE && EXCUSED(self, MIXTURE, !shared, table);
     }
-    return culprit(self, TRY_WRONG);
+    return try_races_culprit(self, TRY_WRONG);
 }
 
 /* Of twins, the second order is the first with other luck. The orders of a pair
@@ -347,7 +339,7 @@ wrong_table(const Race *self, const TryObservation *once)
 {
     TryCase *base = self->base;
     const TryObservation *paused =
-        self->twins && !self->quick ? with_pause(base) : NULL;
+        self->twins && !self->quick ? try_races_paused(base) : NULL;
     const TryObservation *other =
         self->twins ? (paused ?: base->after) : &self->orders[1];
     bool either = self->twins || self->fits[0] == self->fits[1];
@@ -393,7 +385,8 @@ is_guarded(const Race *self, const TryObservation *once,
     bool lost = self->lost[0] || self->lost[1];
 
     return self->twins && once->state != NULL &&
-           (wrong->got != wrong->wanted || self->quick || with_pause(base)) &&
+           (wrong->got != wrong->wanted || self->quick ||
+            try_races_paused(base)) &&
            (!lost || wrong->fate != TRY_EXTRA) &&
            !try_case_unlike(base, once, base->after, wrong) &&
            ((wrong->fate == TRY_DOUBLED && !lost) || have_both_won(self) ||
@@ -439,7 +432,7 @@ by_state(Race *self)
     if (wrong == NULL || is_unsent(self, once)) {
         return;
     }
-    for (; wrong != NULL; wrong = culprit(base, TRY_WRONG)) {
+    for (; wrong != NULL; wrong = try_races_culprit(base, TRY_WRONG)) {
         guarded = is_guarded(self, once, wrong);
         if (!wrong->excuse || (guarded && !deletes(base) && !self->explained)) {
             if (!is_explained(self, wrong)) {
@@ -452,12 +445,12 @@ by_state(Race *self)
     if (wrong == NULL) {
         return;
     }
-    symptom =
-        add(base, wrong, try_state_words(base->arena, wrong),
-            wrong->excuse                                              ? 20
-            : guarded                                                  ? 88
-            : lost || (!self->twins && self->fits[0] != self->fits[1]) ? 45
-                                                                       : 70);
+    symptom = try_races_add(
+        base, wrong, try_state_words(base->arena, wrong),
+        wrong->excuse                                              ? 20
+        : guarded                                                  ? 88
+        : lost || (!self->twins && self->fits[0] != self->fits[1]) ? 45
+                                                                   : 70);
     symptom->proof = guarded ? TRY_PROOF__GUARD : TRY_PROOF__UNPROVEN;
     symptom->doubtful = wrong->excuse != TRY_EXCUSE_NONE;
     if (!self->twins && wrong->wanted < 0 && wrong->got == 0 && !lost) {
@@ -545,10 +538,11 @@ by_responses(const Race *self)
     if (have_both_won(self)) {
         if (!EXCUSED(base, DELETED_TWICE, deletes(base), NULL)) {
             const char *harm = harm_of_winners(self);
-            TrySymptom *symptom = add(base, NULL, BOTH_WIN,
-                                      harm == NULL  ? TRY_ROUGH_BOTH_WIN
-                                      : self->twins ? 35
-                                                    : 72);
+            TrySymptom *symptom =
+                try_races_add(base, NULL, BOTH_WIN,
+                              harm == NULL  ? TRY_ROUGH_BOTH_WIN
+                              : self->twins ? 35
+                                            : 72);
 
             add_older(self, symptom);
             if (harm != NULL) {
@@ -559,12 +553,12 @@ by_responses(const Race *self)
                (self->lost[0] || self->lost[1])) {
         if (!EXCUSED(base, REFUSAL, !self->lost[0] || !self->lost[1],
                      try_state_weighty(&base->ruling.tables, TRY_WRONG))) {
-            add(base, NULL, "neither succeeds", TRY_ROUGH_OVERLAP)->part =
-                (char *)"no-winner";
+            try_races_add(base, NULL, "neither succeeds", TRY_ROUGH_OVERLAP)
+                ->part = (char *)"no-winner";
         }
     } else if (stale != NULL &&
                !stale_read(base, &self->orders[1], base->after)) {
-        TrySymptom *symptom = add(
+        TrySymptom *symptom = try_races_add(
             base, NULL,
             TRY_CASE_TEXT(base, "%s keeps giving an old response", stale->name),
             66);
@@ -639,8 +633,8 @@ judge_at(TryCase *base, TryExperiment depth)
     size_t errors;
     bool same;
 
-    if (!begin(base, depth) || (base->moved = !has_both(base->after)) ||
-        by_exit(base)) {
+    if (!try_races_begin(base, depth) ||
+        (base->moved = !has_both(base->after)) || try_races_exit(base)) {
         return;
     }
     tried = base->tried;
@@ -649,7 +643,7 @@ judge_at(TryCase *base, TryExperiment depth)
         /* One thread may still wait on the connection of the held tests. */
         if (tried->answer->waits || tried->overlapped ||
             TRY_CASE_SEE(base, TWINS_SERVED, TRIED)->overlapped) {
-            add(base, NULL, "a request is never answered", 62)->part =
+            try_races_add(base, NULL, "a request is never answered", 62)->part =
                 (char *)"no-answer";
         }
         return;
@@ -667,7 +661,7 @@ judge_at(TryCase *base, TryExperiment depth)
                                       TRY_CASE_TEXT(base, "%s %s",
                                                     after->retry->status,
                                                     after->answer->headers)),
-                culprit(base, TRY_WRONG))) {
+                try_races_culprit(base, TRY_WRONG))) {
         return;
     }
     /* No run shows B alone, unless A is refused after it. */
@@ -776,105 +770,4 @@ try_races_judge(TryCase *self)
                         ruling->symptoms[ruling->n_symptoms - 1]->kind);
     }
     doubt_race(self);
-}
-
-/* Returns a table that gains its rows only once, or NULL. One that is named
- * like a record of requests comes first, and one with an excuse last. */
-static const TryDifference *
-stored_once(const TryDifferences *found)
-{
-    const TryDifference *best = NULL;
-
-    for (size_t i = 0; i < found->n_all; i++) {
-        const TryDifference *one = found->all[i];
-
-        if (one->fate != TRY_DONE || one->wanted <= 0) {
-            continue;
-        }
-        if (!one->queue &&
-            !try_excuses_match(TRY_EXCUSE_NO_RECEIPT, one->shown.table)) {
-            return one;
-        }
-        best = best == NULL || best->excuse || best->queue ? one : best;
-    }
-    return best;
-}
-
-/* The application has recognised the request if it gives the same answer, and
- * does not store it again. Then it should not do the rest again either. */
-void
-try_races_judge_again(TryCase *self)
-{
-    TryDifferences *found = &self->ruling.tables;
-    const TryObservation *paused;
-    const TryDifference *wrong, *receipt = NULL;
-
-    for (TryExperiment depth = TRY_EXPERIMENT__AGAIN_QUICK;
-         depth <= TRY_EXPERIMENT__AGAIN_PATIENT; depth++) {
-        const TryAsked *first, *second;
-
-        if (!begin(self, depth)) {
-            return;
-        }
-        if (self->evidence->lag_ns > 0 && (paused = with_pause(self)) != NULL) {
-            self->tried = paused;
-            self->after = TRY_CASE_SEE(self, AGAIN_PATIENT, AFTER);
-        }
-        if (by_exit(self)) {
-            self->ruling.symptoms[0]->doubtful = true;
-            continue;
-        }
-        first = self->tried->answer;
-        second = self->tried->retry;
-        *found = try_case_between(self, self->after, self->tried);
-        if (!second->may_repeat &&
-            (try_record_claim(second, first) != ANSWER_SAME ||
-             !g_str_equal(first->content, second->content) ||
-             !g_str_equal(first->location, second->location) ||
-             !(receipt = stored_once(found)))) {
-            *found = (TryDifferences){0};
-            return;
-        }
-    }
-    if (self->ruling.n_symptoms > 0) {
-        return;
-    }
-    if (try_state_clearest(found, TRY_VALUES) != NULL) {
-        self->states.references[0] = self->after->state;
-        self->states.references[1] = TRY_CASE_SEE(self, RETRY, BEFORE)->state;
-        *found = try_case_between(self, self->after, self->tried);
-    }
-    /* A receiver may keep a record of each delivery. */
-    for (size_t i = 0; receipt == NULL && i < found->n_all; i++) {
-        TryDifference *one = found->all[i];
-
-        one->harmless |=
-            one->fate == TRY_DOUBLED && found->n_all > 1 &&
-            !one->shown.messages &&
-            EXCUSED(self, LOG,
-                    !try_excuses_match(TRY_EXCUSE_NO_RECEIPT, one->word), one);
-    }
-    wrong = culprit(self, TRY_VALUES);
-    /* A route may well add what it is named after, and a missing parent. */
-    if (wrong != NULL && !wrong->excuse &&
-        (wrong->fate == TRY_DOUBLED || wrong->wanted == 0) &&
-        !EXCUSED(self, NO_RECEIPT,
-                 receipt != NULL &&
-                     (receipt->queue ||
-                      (try_excuses_match(TRY_EXCUSE_NO_RECEIPT,
-                                         receipt->shown.table) &&
-                       (receipt->excuse ||
-                        strcasestr(self->evidence->route, wrong->word)))),
-                 wrong) &&
-        ((paused = with_pause(self)) == NULL ||
-         try_case_unlike(self, self->after, paused, wrong))) {
-        TrySymptom *symptom =
-            add(self, wrong, try_state_words(self->arena, wrong), 40);
-
-        TRY_CASE_ADD(self, symptom, notes,
-                     receipt != NULL ? "it gets the same response, and only a "
-                                       "part of its work is repeated"
-                                     : "its sender may repeat it: it is a "
-                                       "webhook, or has an idempotency key");
-    }
 }

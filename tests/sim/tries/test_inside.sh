@@ -61,7 +61,7 @@ says '^not read  *the results of single tests'
 
 tries 0 'api /count'
 says_not 'outside requests'
-says '^rough .*retried: POST /count'
+says '^SUSPECT *POST /count fails, and takes effect in redis RPUSH orders'
 grep -q 'when the application in api ' out/report.html
 grep -q 'the state is then that of two requests' out/report.html
 
