@@ -568,7 +568,7 @@ add_unrepaired(TryCase *self, const Remains *remains,
         TRY_CASE_ADD(self, symptom, notes, "%s", symptom->what);
         symptom->what = sentence(self, TRY_CASE_TEXT(self, "a retry doubles %s",
                                                      wrong->shown.table));
-        symptom->rank += 15;
+        symptom->rank += 10; /* below a loss that nobody was told of */
     }
     if (shows != NULL) {
         TRY_CASE_ADD(self, symptom, notes, "the answer to %s then differs",
