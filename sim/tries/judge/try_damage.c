@@ -701,7 +701,10 @@ after_failure(TryCase *self)
         symptom->kind =
             TRY_CASE_TEXT(self, "needs-retry: %s", self->evidence->caller);
         /* Others act on a message, whether or not the client retries. */
-        symptom->rank = remains.done->shown.messages ? 45 : TRY_ROUGH_RETRY;
+        symptom->rank =
+            remains.done->shown.messages && remains.done->table->queue
+                ? 45
+                : TRY_ROUGH_RETRY;
         TRY_CASE_ADD(self, symptom, notes,
                      "sent again, it gets %s, and the state is then %s",
                      status_of(again->retry),
