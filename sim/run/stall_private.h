@@ -54,11 +54,13 @@ typedef struct StallRequest {
     SimTime began, ended;
     NodeId target;  /* the node at which it has waited longest, or 0 */
     SimTime waited; /* at the target */
+    NodeId at;      /* where it waits now, or 0 */
+    SimTime since;
+    bool sent;
 } StallRequest;
 
 typedef struct StallHost {
     NodeId target; /* the last host that a client has turned to */
-    SimTime target_since;
     GPtrArray *open;      /* StallRequest; NULL before the first */
     unsigned administers; /* open changes of members */
     const char *ended;    /* why it has halted, or NULL */
@@ -118,6 +120,7 @@ struct Stall {
     char metric[METRICS_NAME_SIZE]; /* that stays too low, or "" */
     /* Progress is a script's count of `metric`, or without one a success. */
     uint64_t progress;           /* in the period */
+    bool metric_set;             /* the metric has a value */
     SimTime progress_at;         /* the latest, or 0 */
     SimTime gap_from, gap_until; /* the longest time without a count */
     SimTime fault_at;            /* when the first fault began, or SIM_NEVER */

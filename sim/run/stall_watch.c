@@ -264,16 +264,42 @@ on_drop(Stall *stall, const Fact *fact)
     }
 }
 
-/* Counts the time that @request has now waited at its client's target. */
+/* Counts the time that @request has waited where it is now. */
 static void
 note_wait(const Stall *stall, StallRequest *request)
 {
-    const StallHost *host = &stall->hosts[request->client];
-    SimTime since = MAX(host->target_since, request->began);
+    if (stall->now - request->since >= request->waited) {
+        request->waited = stall->now - request->since;
+        request->target = request->at;
+    }
+}
 
-    if (stall->now - since >= request->waited) {
-        request->waited = stall->now - since;
-        request->target = host->target;
+/* The client @host sends to node @to: a request that has just begun, or one that
+ * already waits there. If it has neither, all its requests turn to that node. */
+static void
+note_target(const Stall *stall, StallHost *host, NodeId to)
+{
+    StallRequest *fresh = NULL;
+    bool waits = false;
+
+    host->target = to;
+    if (host->open == NULL) {
+        return;
+    }
+    EACH (StallRequest, one, host->open) {
+        fresh = fresh ?: !one->sent && one->began == stall->now ? one : NULL;
+        waits |= one->at == to;
+    }
+    EACH (StallRequest, one, host->open) {
+        if (fresh != NULL && one != fresh) {
+            /* A request that is passed over waits in the client. */
+            one->at = one->sent || one->began == stall->now ? one->at : 0;
+        } else if (one->at != to && (one == fresh || !waits)) {
+            note_wait(stall, one);
+            one->at = to;
+            one->since = stall->now;
+        }
+        one->sent |= one->at == to && (fresh == NULL || one == fresh);
     }
 }
 
@@ -329,8 +355,9 @@ static void
 on_operation(Stall *stall, NodeId id, const RecordOperation *operation)
 {
     const uint64_t *values = operation->probe->probe.values;
-    StallRequest request = {id, values[0], .began = stall->now};
     StallHost *host = &stall->hosts[id];
+    StallRequest request = {id, values[0], .began = stall->now,
+                            .at = host->target, .since = stall->now};
 
     if (record_administers(operation)) {
         host->administers = operation->ends ? MAX(host->administers, 1) - 1
@@ -360,12 +387,8 @@ on_effect(Stall *stall, NodeId id, const Effect *effect)
                                               : 0;
     Slice text;
 
-    if (to != 0 && to != host->target && to <= stall->scenario->node_count) {
-        for (unsigned i = 0; host->open != NULL && i < host->open->len; i++) {
-            note_wait(stall, host->open->pdata[i]);
-        }
-        host->target = to;
-        host->target_since = stall->now;
+    if (to != 0 && to <= stall->scenario->node_count) {
+        note_target(stall, host, to);
     }
     if (effect->kind != EFFECT_PROBE) {
         return;
@@ -374,7 +397,11 @@ on_effect(Stall *stall, NodeId id, const Effect *effect)
     if (effect->probe.id == PROBE_SCRIPT && values[1] > PROBE_SCRIPT_FINISHED &&
         text.size == strlen(stall->metric) && text.size > 0 &&
         memcmp(text.data, stall->metric, text.size) == 0) {
-        note_progress(stall);
+        /* A metric that is set only once sums up the time before. */
+        if (values[1] == PROBE_SCRIPT_ADD || stall->metric_set) {
+            note_progress(stall);
+        }
+        stall->metric_set = true;
     } else if (effect->probe.id == PROBE_LOG &&
                (values[0] == PROBE_LOG_WARNING ||
                 values[0] == PROBE_LOG_ERROR)) {

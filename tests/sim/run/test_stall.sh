@@ -160,6 +160,31 @@ END
 stalls broker.yaml '{at: 2 s, kind: pause, nodes: c3}' '.* is paused'
 says '^  message [0-9]+ at offset [0-9]+ of .*: c3 has it, and does not acknowledge it'
 
+# A client asks all nodes at once, and sets its metric only once.
+cat >both.yaml <<'END'
+duration: 20 s
+nodes: {count: 3, program: platform}
+clients:
+  - script: |
+      local status, answers = require("services").cluster.status, 0
+      for node = 1, 3 do
+        background(function()
+          while true do
+            local ok = pcall(status, {}, {node = node, limit = "250 ms"})
+            answers = answers + (ok and node == 3 and 1 or 0)
+            sleep("10 ms")
+          end
+        end)
+      end
+      sleep("12 s")
+      metric("answers", answers)
+expect: {criteria: [answers >= 500]}
+END
+stalls both.yaml '{at: 2 s, kind: kill, nodes: n3}' 'a contacted server is down'
+says '^  period +[12]\.[0-9]+ s to'
+says '^  requests +[0-9]+ at n3'
+says_not ' at n[12]'
+
 # Correct nodes do not show the lines for dead letters, members and crons.
 "$seedbed" run ring.yaml --no-out --bug swim-never-merges 2>&1 | grep -q 'no planted bugs' && exit 0
 set -- broker.yaml --no-out --set 'clients.2={program: consumer, config: {topics: dead.>, group: g}}' \
