@@ -13,7 +13,7 @@ LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t size)
 {
     ReportData data = {.node_count = 5, .end = SIM_S, .onset = ""};
     g_autofree char *text = g_strndup((const char *)bytes, size);
-    g_autoptr(JsonObject) run = json_object_new();
+    g_autoptr(JsonNode) run = json_from_string("{}", NULL);
     GString *out = g_string_new(NULL);
 
     data.events = text;
