@@ -3,20 +3,15 @@
 # Simulated nodes begin with a program of an earlier release, and get today's
 # one by one, while the faults of a scenario go on. They also take the way back.
 #
-#     rolling_upgrade.sh [RELEASE]
+#     rolling_upgrade.sh RELEASE
 #
-# With a RELEASE, OLD_BUILD may name a folder in which it is built already.
+# OLD_BUILD may name a folder in which the release is built already.
 # SEEDS is the range of seeds. Failed runs stay in rolling-upgrade/.
 set -eu
-if [ $# = 0 ]; then
-    OLD_BUILD='' "$0" e4a7d062
-    OLD_BUILD='' "$0" 6eb69f6b
-    OLD_BUILD='' exec "$0" f72ba251
-fi
 . "${srcdir:-.}/tests/helpers/command.sh"
 cd "$folder"
 
-release=$1
+release=${1:?expected the commit of a release}
 out=$build/rolling-upgrade/$release
 history=${SEEDBED_HISTORY:-$srcdir}/.git
 old=${OLD_BUILD:-$folder/old/build}
