@@ -60,7 +60,7 @@ typedef struct StallRequest {
 } StallRequest;
 
 typedef struct StallHost {
-    NodeId target; /* the last host that a client has turned to */
+    NodeId target;        /* the last host that a client has turned to */
     GPtrArray *open;      /* StallRequest; NULL before the first */
     unsigned administers; /* open changes of members */
     const char *ended;    /* why it has halted, or NULL */

@@ -274,8 +274,8 @@ note_wait(const Stall *stall, StallRequest *request)
     }
 }
 
-/* The client @host sends to node @to: a request that has just begun, or one that
- * already waits there. If it has neither, all its requests turn to that node. */
+/* The client @host sends to node @to: a request that has just begun, or one
+ * that waits there. If it has neither, all its requests turn to that node. */
 static void
 note_target(const Stall *stall, StallHost *host, NodeId to)
 {
@@ -287,7 +287,9 @@ note_target(const Stall *stall, StallHost *host, NodeId to)
         return;
     }
     EACH (StallRequest, one, host->open) {
-        fresh = fresh ?: !one->sent && one->began == stall->now ? one : NULL;
+        if (fresh == NULL && !one->sent && one->began == stall->now) {
+            fresh = one;
+        }
         waits |= one->at == to;
     }
     EACH (StallRequest, one, host->open) {
