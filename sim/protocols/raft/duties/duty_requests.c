@@ -80,9 +80,12 @@ is_shed(DutyRequests *requests, const DutyStep *step,
         !inherits_backlog(step)) {
         return false;
     }
+    /* A later request with the same id may be refused for its size, but that
+     * refusal has no words. */
     DUTY_EACH (const DutyReply, reply, step->replies) {
         if (!reply->claimed && reply->service.id == request->service.id) {
-            return reply->service.status == SERVICE_BUSY;
+            return reply->service.status == SERVICE_BUSY &&
+                   reply->service.value.size > 0;
         }
     }
     return false;

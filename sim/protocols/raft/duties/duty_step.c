@@ -11,15 +11,15 @@
 static void
 take_settings(DutyStep *step, const char *text, bool starts)
 {
-    const RaftSettings *old = &step->settings.raft;
-    ServiceSettings fresh;
+    g_autoptr(GString) kept = g_string_new(NULL);
+    ServiceSettings fresh = step->settings;
+    uint64_t counts[2];
     char error[256];
 
-    if (!service_settings_read(&fresh, text, error, sizeof(error))) {
-        return;
-    }
     if (!starts) {
-        fresh.raft.founders = old->founders;
+        service_settings_change(&fresh, text, counts, kept);
+    } else if (!service_settings_read(&fresh, text, error, sizeof(error))) {
+        return;
     }
     step->settings = fresh;
     step->timeout_max =
