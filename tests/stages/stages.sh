@@ -67,18 +67,6 @@ missed() {
         }' "$1/run.json"
 }
 
-# Succeeds if at most 5 % of the seeds of scenario $1 have failed, and only by the
-# criterion in its comment "By chance:".
-by_chance() {
-    local criterion
-
-    criterion=$(sed -n 's/^# By chance: //p' "$scenarios/$1.yaml")
-    [ -n "$criterion" ] && jq -e --arg text "$criterion" '
-        .verdicts.pass >= 0.95 * .runs_done and .verdicts.unknown == 0 and
-        all(.failures[]; .signature / ";" | .[0] == "criterion: " + $text) and
-        all(.criteria[]; .held == .runs or .criterion == $text)' "$out/$1/summary.json" >/dev/null
-}
-
 # sweep NAME SECONDS OPTION...: prints the result, and sets $reason if it failed.
 sweep() {
     local name=$1 left=$2 status=124 folder
@@ -94,11 +82,7 @@ sweep() {
     case $status in
     0) ;;
     124 | 137) reason="${reason:+$reason; }$name exceeded the time limit of $limit s" ;;
-    *) if [ $status = 1 ] && by_chance "$name"; then
-        echo "  $name counts as passed: 5 % of its seeds may miss this criterion by chance"
-    else
-        reason="${reason:+$reason; }$name did not pass"
-    fi ;;
+    *) reason="${reason:+$reason; }$name did not pass" ;;
     esac
     if [ $status = 0 ] && [ -z "${VERBOSE:-}" ]; then
         grep -m 1 '^PASS' "$out/$name.txt" | sed 's/^/  /'

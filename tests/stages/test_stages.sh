@@ -62,24 +62,3 @@ grep -q '<error .*not begun' "$OUT/economics-contract.xml" || fail "the old JUni
 says 'missed events <= 10: measured [0-9]+, bound 10, off by \+[0-9]+ \(count\)$'
 says 'missed crashes >= 2: measured 0, bound 2, off by -2 '
 cmp "$folder/stdout" "$OUT/report.txt" || fail "the report differs"
-
-# Only few seeds, and only the named criterion, may miss by chance.
-chance() { # exit code, seeds of 100 that pass, their failure, seeds that are consistent
-    cat >seedbed <<END
-#!/bin/sh
-mkdir "$OUT/chaos-node-failures"
-echo '{"runs_done": 100, "verdicts": {"pass": $2, "unknown": 0}, "failures": [{"signature": "$3"}],
-  "criteria": [{"criterion": "$rare", "runs": 100, "held": $2},
-    {"criterion": "consistent", "runs": 100, "held": $4}]}' >"$OUT/chaos-node-failures/summary.json"
-exit 1
-END
-    chmod +x seedbed
-    expect "$1" "$stages" chaos-node-failures
-}
-stages=$(realpath "$stages") rare='availability_percent >= 80'
-unset TABLE
-cd "$folder"
-chance 0 95 "criterion: $rare; cause of the stall: no leader" 100
-chance 2 94 "criterion: $rare" 100
-chance 2 99 linearizable 100
-chance 2 99 "criterion: $rare" 99

@@ -1,8 +1,5 @@
 # For a minute, 30 % of the links take 100 to 1000 ms and lose packets. Two random
 # nodes of five lose power, ten seconds apart, and never return.
-#
-# If the survivors need slow links for an election, split votes can cost 15 s or more.
-# By chance: availability_percent >= 80
 
 title: Node failures and slow links under load
 duration: 100 s
