@@ -11,15 +11,16 @@
 static void
 take_settings(DutyStep *step, const char *text, bool starts)
 {
-    g_autoptr(GString) kept = g_string_new(NULL);
-    ServiceSettings fresh = step->settings;
-    uint64_t counts[2];
+    const RaftSettings *old = &step->settings.raft;
+    ServiceSettings fresh;
     char error[256];
 
-    if (!starts) {
-        service_settings_change(&fresh, text, counts, kept);
-    } else if (!service_settings_read(&fresh, text, error, sizeof(error))) {
+    if (!service_settings_read(&fresh, text, error, sizeof(error))) {
         return;
+    }
+    if (!starts) {
+        fresh.raft.founders = old->founders;
+        fresh.raft.inflight_max = old->inflight_max;
     }
     step->settings = fresh;
     step->timeout_max =
