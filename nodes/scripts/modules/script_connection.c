@@ -66,7 +66,7 @@ send_call(Connection *connection, ScriptCall *call)
      * request. Pings show whether the stream still works. */
     SimTime until =
         connection->node != 0 && call != connection->ping && wait == 0
-            ? now + connection->client->timeout / 2
+            ? call->deadline
             : call->waits_until;
     size_t size = packed_u64_size(call->id) + call->size +
                   packed_u64_size(wait) + packed_u64_size(session) +

@@ -5,7 +5,7 @@ set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
 here=$srcdir/tests/nodes/scripts/modules
 cp tests/nodes/declared/node/*bank.so "$here/services.yaml" "$here/retry.yaml" \
-    "$srcdir"/nodes/examples/bank/bank.yaml "$srcdir"/nodes/examples/bank/bank.lua "$folder"
+    "$here/slow-answer.yaml" "$srcdir"/nodes/examples/bank/bank.yaml "$srcdir"/nodes/examples/bank/bank.lua "$folder"
 cd "$folder"
 disable_tools gnuplot addr2line
 
@@ -26,6 +26,7 @@ says 'invariant.*bank: money: it has appeared or vanished'
 for retry in "100 ms" "1 s"; do
     expect 0 "$seedbed" run retry.yaml --set clients.0.config.retry="$retry"
 done
+expect 0 "$seedbed" run slow-answer.yaml
 
 for seed in $(sample_or_all 1 "$(seq 30)"); do
     expect 0 "$seedbed" run bank.yaml --seed "$seed"
