@@ -197,14 +197,19 @@ put_batch(Babble *babble, uint64_t *sequence)
     *sequence += one_in(babble, 8) ? below(babble, 3) : packet.count;
 }
 
+/* Any kind may come up, such as PURGE, but seldom enough for topics to fill. */
 static void
-put_deletion(Babble *babble)
+put_administration(Babble *babble)
 {
-    Slice topic = some_topic(babble);
+    BrokerPacket packet = {.kind = BROKER_DELETE, .topic = some_topic(babble)};
 
-    put(babble, (BrokerPacket){.kind = BROKER_DELETE,
-                               .topic = topic,
-                               .name = slice_text(PICK(babble, groups))});
+    packet.name = slice_text(PICK(babble, groups));
+    if (one_in(babble, 4)) {
+        packet.kind =
+            one_in(babble, 2) ? BROKER_LIST : below(babble, BABBLE_KINDS);
+        packet.body = slice_of(packet.topic.data, below(babble, 6));
+    }
+    put(babble, packet);
 }
 
 static void
@@ -272,7 +277,7 @@ put_dialogue(Babble *babble)
     }
     for (unsigned left = below(babble, 16); left > 0; left--) {
         if (one_in(babble, 15)) {
-            put_deletion(babble);
+            put_administration(babble);
         } else if (produces != one_in(babble, 100)) {
             put_batch(babble, &sequence);
         } else {

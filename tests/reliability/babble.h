@@ -7,6 +7,11 @@
 #include <glib.h>
 #include <stdint.h>
 
+#include "proto/broker.pb-c.h"
+
+/* The kinds of packets are below this number. */
+#define BABBLE_KINDS (seedbed__broker__kind__descriptor.n_values)
+
 /* Returns the settings of the topics that the dialogues use. The caller frees
  * them. */
 char *babble_settings(void);

@@ -29,7 +29,7 @@ typedef struct Fuzzer {
     double seconds;
     Talk talks[TALKS];
     uint64_t bytes, pages;
-    uint64_t kinds[BROKER_FORGET + 1], statuses[BROKER_LIMIT + 1];
+    uint64_t kinds[64], statuses[BROKER_LIMIT + 1];
 } Fuzzer;
 
 static unsigned
@@ -85,11 +85,12 @@ hear(Fuzzer *fuzzer, Talk *talk)
     }
     for (rest = slice_of(talk->in->data, talk->in->len);
          raw_next(&rest, &packet);) {
-        DEMAND(packet.kind > 0 && packet.kind <= BROKER_FORGET &&
+        DEMAND(packet.kind > 0 && packet.kind < BABBLE_KINDS &&
                    packet.status <= BROKER_LIMIT &&
                    (packet.kind != BROKER_DELIVER ||
                     topic_frames_check(packet.body, packet.count)),
-               "the broker has sent a malformed packet");
+               "the broker has sent a malformed packet of the kind %" PRIu64,
+               packet.kind);
         fuzzer->kinds[packet.kind]++;
         fuzzer->statuses[packet.status]++;
     }
@@ -124,8 +125,9 @@ static bool
 is_deep(const Fuzzer *fuzzer)
 {
     static const BrokerKind kinds[] = {
-        BROKER_WELCOME, BROKER_BYE,     BROKER_CONFIRM, BROKER_SUBSCRIBED,
-        BROKER_DELIVER, BROKER_SETTLED, BROKER_DELETED, BROKER_EXPIRED};
+        BROKER_WELCOME,    BROKER_BYE,     BROKER_CONFIRM,
+        BROKER_SUBSCRIBED, BROKER_DELIVER, BROKER_SETTLED,
+        BROKER_DELETED,    BROKER_EXPIRED, BROKER_LISTED};
     static const BrokerStatus statuses[] = {
         BROKER_DUPLICATE, BROKER_TOO_LARGE,   BROKER_INVALID,
         BROKER_NOT_FOUND, BROKER_UNSUPPORTED, BROKER_FENCED};
@@ -187,6 +189,7 @@ ordeal_fuzz(Site *site)
     Fuzzer fuzzer = {.site = site, .seed = ordeal_setting("FUZZ_SEED", 1)};
     OrdealWitness witness;
 
+    g_assert(BABBLE_KINDS <= G_N_ELEMENTS(fuzzer.kinds));
     /* The sanitizer has to see each block, and to keep freed ones for long. */
     g_setenv("G_SLICE", "always-malloc", true);
     ordeal_tell_sanitizer("quarantine_size_mb=256");
