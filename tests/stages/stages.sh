@@ -76,7 +76,7 @@ sweep() {
         # shellcheck disable=SC2086  # OPTIONS are words
         timeout --foreground -k 60 "$left" ./seedbed sweep "$scenarios/$name.yaml" \
             --seed "${SEED:-1}" --out "$out/$name" --junit "$out/$name.xml" "$@" \
-            ${OPTIONS:-} >"$out/$name.txt" 2>&1 </dev/null
+            --known "$here/known.yaml" ${OPTIONS:-} >"$out/$name.txt" 2>&1 </dev/null
         status=$?
     fi
     case $status in
@@ -85,7 +85,7 @@ sweep() {
     *) reason="${reason:+$reason; }$name did not pass" ;;
     esac
     if [ $status = 0 ] && [ -z "${VERBOSE:-}" ]; then
-        grep -m 1 '^PASS' "$out/$name.txt" | sed 's/^/  /'
+        sed -n '/^PASS/p; /^  known /,+1p' "$out/$name.txt" | sed 's/^/  /'
     else
         sed 's/^./  &/' "$out/$name.txt"
     fi
