@@ -127,7 +127,7 @@ search_link(const Search *search, const Cell *cell, NodeId peer,
     }
     if (world_holds_blame(world, WORLD_HOLD_LINK_SLOW, cell->id, peer)
             .faults[0] != 0) {
-        delay += link->config->delay;
+        delay += link->config->delay + link->config->jitter;
     }
     if (repeats && world->shared->cells[peer]->powered) {
         report(search, WORLD_HOLD_LINK_LOSS, cell->id, peer, 0);

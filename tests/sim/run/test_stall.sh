@@ -64,7 +64,8 @@ idle='{at: 1 s, kind: pause, nodes: n4}'
 stalls ring.yaml "$idle, {at: 2 s, kind: slow, nodes: n2, amount: 900 ms}" "a node's inputs wait"
 says '^  n2 +inputs wait up to 0.900 s: fault 2 \(slow n2: 900 ms\)'
 says_not 'fault 1 \('
-stalls ring.yaml "$idle, {at: 2 s, kind: link, nodes: n2, netem: delay 1s}" "a node's link is slow"
+stalls ring.yaml "$idle, {at: 2 s, kind: link, nodes: n2, netem: delay 1s 500ms}" "a node's link is slow"
+says 'take up to 1\.5[0-9]+ s'
 says_not 'fault 1 \('
 echo '{duration: 8 s, nodes: {count: 1, program: raft-kv, downlink: 100 kbit}, expect: {criteria: [availability >= 90%]},
   clients: [{rate: 20/s, value_size: 8 KiB, mix: {write: 1}}]}' >full.yaml
