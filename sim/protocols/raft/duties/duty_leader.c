@@ -13,6 +13,11 @@ meet(DutyLeader *leader, const DutyStep *step, DutySet fresh)
 
         leader->match[id] = leader->answered[id] = 0;
         leader->heard_at[id] = leader->sent_at[id] = step->now;
+        DEMAND(step,
+               step->after.role != RAFT_LEADER ||
+                   duty_step_sent(step, id, RAFT_APPEND_REQUEST) != NULL,
+               "duty-heartbeat", "did not tell node %u at once that it leads",
+               id);
     }
     leader->changed_at = step->now;
 }
@@ -29,6 +34,30 @@ acknowledged(const DutyStep *step, const DutyMessage *heard)
     }
     return duty_is_witness(step, heard->peer) ? m->snapshot_reply.last_index
                                               : step->stated_match;
+}
+
+/* A refusal names a term of the follower's log. If the leader has entries of
+ * that term, the follower has them, too: Raft section 5.3. After a broken
+ * stream, the leader may go back to the last acknowledgement. */
+static void
+judge_retry(const DutyLeader *leader, const DutyStep *step, NodeId id,
+            const RaftMessage *reply)
+{
+    const RaftMessage *retry = duty_step_sent(step, id, RAFT_APPEND_REQUEST);
+    uint64_t term = reply->append_reply.conflict_term, previous;
+
+    if (term == 0 || retry == NULL ||
+        reply->append_reply.sequence != leader->asked[id]) {
+        return;
+    }
+    previous = retry->append_request.previous_index;
+    DEMAND(step,
+           previous <= leader->match[id] ||
+               duty_step_term(step, previous + 1) != term,
+           "duty-replicate",
+           "sent node %u entry %" PRIu64
+           ", which its refusal shows that it has",
+           id, previous + 1);
 }
 
 /* Returns true if a node has acknowledged entries that were not committed. */
@@ -50,6 +79,7 @@ take_replies(DutyLeader *leader, const DutyStep *step)
             leader->answered[id] =
                 MAX(leader->answered[id], m->append_reply.sequence);
             news |= m->append_reply.match_index > step->before.commit;
+            judge_retry(leader, step, id, m);
         }
         if (m->kind == RAFT_APPEND_REPLY && m->append_reply.success) {
             leader->upgraded &= ~DUTY_ONE(id);
@@ -232,6 +262,7 @@ duty_leader_judge(DutyLeader *leader, const DutyStep *step)
     DUTY_EACH (const DutyMessage, sent, step->sent) {
         if (sent->raft.kind == RAFT_APPEND_REQUEST) {
             judge_request(leader, step, sent);
+            leader->asked[sent->peer] = sent->raft.append_request.sequence;
             leader->newest =
                 MAX(leader->newest, sent->raft.append_request.sequence);
         }

@@ -26,6 +26,7 @@ typedef struct DutyLeader {
     uint64_t answered[DUTY_NODES_MAX + 1];
     SimTime heard_at[DUTY_NODES_MAX + 1];
     SimTime sent_at[DUTY_NODES_MAX + 1]; /* of the last request to a node */
+    uint64_t asked[DUTY_NODES_MAX + 1];  /* the last sequence sent to a node */
 } DutyLeader;
 
 void duty_leader_judge(DutyLeader *leader, const DutyStep *step);
