@@ -36,28 +36,29 @@ acknowledged(const DutyStep *step, const DutyMessage *heard)
                                               : step->stated_match;
 }
 
-/* A refusal names a term of the follower's log. If the leader has entries of
- * that term, the follower has them, too: Raft section 5.3. After a broken
- * stream, the leader may go back to the last acknowledgement. */
+/* A refusal says where the logs may agree. It may name a term, of which the
+ * follower has all entries that the leader has: Raft section 5.3. */
 static void
 judge_retry(const DutyLeader *leader, const DutyStep *step, NodeId id,
             const RaftMessage *reply)
 {
     const RaftMessage *retry = duty_step_sent(step, id, RAFT_APPEND_REQUEST);
-    uint64_t term = reply->append_reply.conflict_term, previous;
+    uint64_t next;
 
-    if (term == 0 || retry == NULL ||
-        reply->append_reply.sequence != leader->asked[id]) {
+    if (reply->append_reply.success ||
+        reply->append_reply.sequence != leader->asked[id] || retry == NULL ||
+        retry->append_request.entry_count == 0) {
         return;
     }
-    previous = retry->append_request.previous_index;
+    next = retry->append_request.previous_index + 1;
     DEMAND(step,
-           previous <= leader->match[id] ||
-               duty_step_term(step, previous + 1) != term,
+           next >= reply->append_reply.conflict_index &&
+               retry->append_request.first.term !=
+                   reply->append_reply.conflict_term,
            "duty-replicate",
-           "sent node %u entry %" PRIu64
-           ", which its refusal shows that it has",
-           id, previous + 1);
+           "went back to entry %" PRIu64
+           ", further than the refusal of node %u requires",
+           next, id);
 }
 
 /* Returns true if a node has acknowledged entries that were not committed. */
@@ -262,7 +263,8 @@ duty_leader_judge(DutyLeader *leader, const DutyStep *step)
     DUTY_EACH (const DutyMessage, sent, step->sent) {
         if (sent->raft.kind == RAFT_APPEND_REQUEST) {
             judge_request(leader, step, sent);
-            leader->asked[sent->peer] = sent->raft.append_request.sequence;
+            leader->asked[sent->peer] =
+                sent->stream ? UINT64_MAX : sent->raft.append_request.sequence;
             leader->newest =
                 MAX(leader->newest, sent->raft.append_request.sequence);
         }

@@ -26,7 +26,9 @@ typedef struct DutyLeader {
     uint64_t answered[DUTY_NODES_MAX + 1];
     SimTime heard_at[DUTY_NODES_MAX + 1];
     SimTime sent_at[DUTY_NODES_MAX + 1]; /* of the last request to a node */
-    uint64_t asked[DUTY_NODES_MAX + 1];  /* the last sequence sent to a node */
+    /* The sequence of the last AppendRequest to a node. UINT64_MAX if it went
+     * over a stream, after which the leader may go back to `match`. */
+    uint64_t asked[DUTY_NODES_MAX + 1];
 } DutyLeader;
 
 void duty_leader_judge(DutyLeader *leader, const DutyStep *step);
