@@ -98,6 +98,10 @@ check_acknowledged(ChecksDurable *durable, NodeId id, const char *check,
                        "%s up to %" PRIu64
                        " were acknowledged, but only %" PRIu64 " are durable",
                        what, index, last);
+    } else if (durable->raft->shadow.nodes[id].vote_term < term) {
+        checks_violate(durable->checks, check, id,
+                       "acknowledged %s before term %" PRIu64 " was durable",
+                       what, term);
     }
     if (acked->term != term) {
         acked->term = term;

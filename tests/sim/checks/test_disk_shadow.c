@@ -5,7 +5,9 @@
 
 #include "tests/sim/checks/check_script.h"
 
-/* Three entries of term 1 in the first file, durable; likewise the vote. */
+/* Term 1 is durable on node 2. */
+#define TERM "2 vote 1 0\n2 sync 8 0 0\n2 durable 8\n"
+/* Three entries of term 1 in the first file, durable. */
 #define THREE(node)                                                            \
     node " role 0 1\n" node " log 1 3 1 1\n" node " sync 1 1 1\n" node         \
          " durable 1\n"
@@ -41,7 +43,10 @@ static const CheckScriptRow rows[] = {
      "durable-vote n1: vote of term 2 for node 3 left before it was durable "
      "(term 0, vote 0 is on disk)\n"},
     /* D1: entries */
-    {"acknowledged after the sync", THREE("2") "2 ack 1 1 3\n", ""},
+    {"acknowledged after the sync", TERM THREE("2") "2 ack 1 1 3\n", ""},
+    {"acknowledged before the term is durable",
+     TERM THREE("2") "2 role 0 2\n2 vote 2 0\n2 ack 1 2 3\n",
+     "durable-append n2: acknowledged entries before term 2 was durable\n"},
     {"acknowledged too much", THREE("2") "2 log 4 6 1 2\n2 ack 1 1 5\n",
      "durable-append n2: entries up to 5 were acknowledged, but only 3 are "
      "durable\n"},
@@ -61,18 +66,19 @@ static const CheckScriptRow rows[] = {
                 "2 kill\n2 restart\n2 start\n2 recover 1 0 1 3\n",
      ""},
     {"a kill does not",
-     THREE("2") "2 log 4 6 1 2\n2 kill\n2 restart\n2 start\n"
-                "2 recover 0 0 1 6\n2 role 0 1\n"
-                "2 ack 1 1 6\n",
+     TERM THREE("2") "2 log 4 6 1 2\n2 kill\n2 restart\n2 start\n"
+                     "2 recover 1 0 1 6\n2 role 0 1\n"
+                     "2 ack 1 1 6\n",
      ""},
     /* D1: snapshots */
     {"snapshot and name are durable",
+     TERM
      "2 role 0 1\n2 name 50\n2 sync 4 1 1\n2 durable 4\n2 installed 1 1 50\n"
      "2 ack 1 1 50\n",
      ""},
     {"a file under a durable snapshot went before any sync of it",
-     THREE("2") "2 log 4 5 1 2\n2 name 5\n2 log 6 6 1 3\n2 sync 4 6 3\n"
-                "2 durable 4\n2 ack 1 1 6\n",
+     TERM THREE("2") "2 log 4 5 1 2\n2 name 5\n2 log 6 6 1 3\n2 sync 4 6 3\n"
+                     "2 durable 4\n2 ack 1 1 6\n",
      ""},
     {"a file behind it did",
      THREE("2") "2 log 4 6 1 2\n2 name 5\n2 log 7 7 1 3\n2 sync 4 7 3\n"
@@ -98,17 +104,19 @@ static const CheckScriptRow rows[] = {
      "durable-append n2: entries up to 50 were acknowledged, but only 3 are "
      "durable\n"},
     {"the old log counts until then, also if its sync ends late",
-     THREE("2") "2 log 4 6 1 2\n2 sync 2 4 2\n2 restore 50 7\n2 truncate 1\n"
-                "2 name 50\n2 log 51 52 1 3 1\n2 ack 1 1 3\n2 durable 2\n"
-                "2 ack 1 1 6\n",
+     TERM THREE(
+         "2") "2 log 4 6 1 2\n2 sync 2 4 2\n2 restore 50 7\n2 truncate 1\n"
+              "2 name 50\n2 log 51 52 1 3 1\n2 ack 1 1 3\n2 durable 2\n"
+              "2 ack 1 1 6\n",
      ""},
     {"a power loss may take both",
      THREE("2") "2 name 50\n2 log 51 52 1 2 1\n2 power-loss\n2 restart\n"
                 "2 start\n2 recover 1 0 1 3\n",
      ""},
     {"one sync makes both durable",
-     THREE("2") "2 name 50\n2 log 51 52 1 2 1\n2 sync 4 51 2\n2 durable 4\n"
-                "2 ack 1 1 52\n",
+     TERM THREE(
+         "2") "2 name 50\n2 log 51 52 1 2 1\n2 sync 4 51 2\n2 durable 4\n"
+              "2 ack 1 1 52\n",
      ""},
     /* C1 */
     {"a majority holds it", THREE("1") THREE("2") LEADS, ""},
@@ -150,27 +158,29 @@ static const CheckScriptRow rows[] = {
      "durable (term 0, vote 0 is on disk)\n"},
     /* M3, M4 */
     {"takes what was acknowledged",
-     THREE("1") THREE("2") LEADS "2 ack 1 1 3\n1 match 2 3 4\n"
-                                 "1 match 1 3 4\n",
+     TERM THREE("1") THREE("2") LEADS "2 ack 1 1 3\n1 match 2 3 4\n"
+                                      "1 match 1 3 4\n",
      ""},
     {"takes more than was acknowledged",
-     THREE("1") THREE("2") LEADS "2 ack 1 1 2\n1 match 2 3 4\n",
+     TERM THREE("1") THREE("2") LEADS "2 ack 1 1 2\n1 match 2 3 4\n",
      "match-stored n1: takes node 2 to hold 3, but it acknowledged 2 in term "
      "1\n"},
     {"takes an acknowledgement of another term",
-     THREE("1") THREE("2") "2 ack 1 1 3\n1 role 3 2\n1 match 2 3 4\n",
+     TERM THREE("1") THREE("2") "2 ack 1 1 3\n1 role 3 2\n1 match 2 3 4\n",
      "match-stored n1: takes node 2 to hold 3, but it acknowledged 0 in term "
      "2\n"},
     {"what was acknowledged before a restart counts",
-     THREE("1") THREE("2") LEADS "2 ack 1 1 3\n2 kill\n2 restart\n2 start\n"
-                                 "2 recover 1 0 1 3\n1 match 2 3 4\n",
+     TERM THREE("1") THREE("2") LEADS
+     "2 ack 1 1 3\n2 kill\n2 restart\n2 start\n"
+     "2 recover 1 0 1 3\n1 match 2 3 4\n",
      ""},
     {"match goes back",
-     THREE("1") THREE("2") LEADS "2 ack 1 1 3\n1 match 2 3 4\n1 match 2 2 4\n",
+     TERM THREE("1") THREE("2") LEADS
+     "2 ack 1 1 3\n1 match 2 3 4\n1 match 2 2 4\n",
      "match-monotone n1: match index of node 2 went back from 3 to 2 in term "
      "1\n"},
     {"next behind match",
-     THREE("1") THREE("2") LEADS "2 ack 1 1 3\n1 match 2 3 3\n",
+     TERM THREE("1") THREE("2") LEADS "2 ack 1 1 3\n1 match 2 3 3\n",
      "next-above-match n1: next index 3 of node 2 is not above its match index "
      "3\n"},
     {"counts itself before it is durable",
@@ -179,12 +189,12 @@ static const CheckScriptRow rows[] = {
      "durable\n"},
     /* L5 */
     {"a newer leader removes",
-     THREE("2") "2 ack 1 1 3\n2 role 0 2\n2 truncate 2\n", ""},
-    {"the same leader removes", THREE("2") "2 ack 1 1 3\n2 truncate 2\n",
+     TERM THREE("2") "2 ack 1 1 3\n2 role 0 2\n2 truncate 2\n", ""},
+    {"the same leader removes", TERM THREE("2") "2 ack 1 1 3\n2 truncate 2\n",
      "acknowledged-removed n2: removed entries from 2 on, but acknowledged 3 "
      "to the leader of term 1\n"},
     {"a snapshot takes their place",
-     THREE("2") "2 ack 1 1 3\n2 restore 5 77\n2 truncate 2\n", ""},
+     TERM THREE("2") "2 ack 1 1 3\n2 restore 5 77\n2 truncate 2\n", ""},
     /* D2 */
     {"all that was durable is there",
      THREE("2") "2 power-loss\n2 restart\n2 start\n2 recover 1 0 1 3\n", ""},
@@ -277,7 +287,8 @@ static const CheckScriptRow rows[] = {
     /* Disks that lie: what the node was answered counts, and what the world
      * says is gone is not its fault. */
     {"acknowledged after a sync that lied",
-     "2 role 0 1\n2 log 1 3 1 1\n2 sync 1 1 1\n2 lie 1\n2 ack 1 1 3\n", ""},
+     TERM "2 role 0 1\n2 log 1 3 1 1\n2 sync 1 1 1\n2 lie 1\n2 ack 1 1 3\n",
+     ""},
     {"voted after a sync that lied",
      "1 role 0 2\n1 vote 2 3\n1 sync 9 0 0\n1 lie 9\n1 grant 3 2\n", ""},
     {"acknowledged after a sync that failed",
@@ -304,8 +315,8 @@ static const CheckScriptRow rows[] = {
      LEFT_BEHIND "2 recover 1 0 1 2\n",
      "recovered-log n2: recovered a log up to 2, but 3 was durable\n"},
     {"a new process on a sound disk finds all",
-     THREE("2") "2 log 4 6 1 2\n2 kill\n2 restart\n2 start\n"
-                "2 recover 1 0 1 6\n2 role 0 1\n2 ack 1 1 6\n",
+     TERM THREE("2") "2 log 4 6 1 2\n2 kill\n2 restart\n2 start\n"
+                     "2 recover 1 0 1 6\n2 role 0 1\n2 ack 1 1 6\n",
      ""},
     {"it is gone, and nobody lied",
      THREE("2") "2 power-loss\n2 restart\n2 start\n2 recover 1 0 1 0\n",
