@@ -146,13 +146,14 @@ test-programs: all
 TEST = $(TESTS)
 CHOSEN = $(filter $(addprefix %/,$(notdir $(TEST))),$(TESTS))
 UNKNOWN = $(filter-out $(notdir $(CHOSEN)),$(notdir $(TEST)))
-RUN_BY_SCRIPTS = $(filter %/test_rules %/test_sandbox %/test_snapshots,$(UNIT_TESTS))
+# Scripts also run the programs of these unit tests.
+SHARED_UNITS = $(filter %/test_rules %/test_sandbox %/test_snapshots,$(UNIT_TESTS))
 .PHONY: test
 test: all
 	@test -z "$(UNKNOWN)" || { \
 	  echo "make test: found no test called $(UNKNOWN)" >&2; exit 1; }
 	@$(MAKE) $(AM_MAKEFLAGS) $(check_DATA) \
-	  $(filter-out $(UNIT_TESTS),$(check_PROGRAMS)) $(RUN_BY_SCRIPTS)
+	  $(filter-out $(UNIT_TESTS),$(check_PROGRAMS)) $(SHARED_UNITS)
 	@rm -f $(CHOSEN:=.log) $(CHOSEN:=.trs)
 	@$(MAKE) $(AM_MAKEFLAGS) $(CHOSEN:=.log)
 	@for test in $(CHOSEN); do \
