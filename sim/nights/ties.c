@@ -341,7 +341,7 @@ tie_line(TiesRunner *runner, Ties *ties, unsigned index,
     g_autoptr(GArray) offers = NULL;
     Ties other;
 
-    if (fault->kind == FAULT_HEAL_CORE || fault->kind == FAULT_REDRAW) {
+    if (fault_kind_is(fault->kind, FAULT_STEERS)) {
         return true;
     }
     ties->runs++;

@@ -197,7 +197,7 @@ put_batch(Babble *babble, uint64_t *sequence)
     *sequence += one_in(babble, 8) ? below(babble, 3) : packet.count;
 }
 
-/* Any kind may come up, such as PURGE, but seldom enough for topics to fill. */
+/* Appends DELETE, sometimes LIST, and rarely any other kind, such as PURGE. */
 static void
 put_administration(Babble *babble)
 {

@@ -1,7 +1,7 @@
 # The leader's disk is slow, but the others cannot elect a leader without its vote, or
 # that of a follower whose disk is as slow. To give way would only add an outage.
 
-title: A slow leader stays if no quorum does without it
+title: A slow leader stays if the fast nodes are no quorum
 duration: 20 s
 
 nodes: {count: {choose: [2, 3, 4]}, program: raft-kv}

@@ -7,7 +7,7 @@ duration: 100 s
 nodes:
   count: 5
   program: platform
-  config: {election_timeout: 1200..5000 ms, heartbeat: 200 ms} # a wide range avoids split votes
+  config: {election_timeout: 1200..5000 ms, heartbeat: 200 ms} # a wide range makes split votes rare
 
 network:
   links: delay 2ms 1ms

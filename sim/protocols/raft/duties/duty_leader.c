@@ -36,8 +36,8 @@ acknowledged(const DutyStep *step, const DutyMessage *heard)
                                               : step->stated_match;
 }
 
-/* A refusal says where the logs may agree. It may name a term, of which the
- * follower has all entries that the leader has: Raft section 5.3. */
+/* A refusal names the first index to resend. If it names a term, the leader
+ * skips its own entries of that term: Raft section 5.3. */
 static void
 judge_retry(const DutyLeader *leader, const DutyStep *step, NodeId id,
             const RaftMessage *reply)
