@@ -64,6 +64,7 @@ failover_time_elected(FailoverTime *time, SimTime at, NodeId node)
     lose_running(time, at);
     time->vacant = false;
     time->leader = node;
+    time->peers = time->cut = (NodeSet){0};
     time->elected_at = at;
     time->replaced = true;
 }
@@ -168,12 +169,33 @@ lose_running(FailoverTime *time, SimTime at)
          MIN(MAX(cut_off, time->idle_fault), at));
 }
 
+/* Returns when the leader last reached a majority, or SIM_NEVER if no partition
+ * keeps it from that. */
+static SimTime
+connected_at(const FailoverTime *time)
+{
+    SimTime at = SIM_NEVER;
+
+    for (NodeId id = 0; (id = node_set_next(&time->cut, id)) != 0;) {
+        unsigned gone = 0;
+
+        for (NodeId to = 0; (to = node_set_next(&time->cut, to)) != 0;) {
+            gone += time->passed_at[to] <= time->passed_at[id];
+        }
+        if (2 * gone > node_set_count(&time->peers)) {
+            at = MIN(at, time->passed_at[id]);
+        }
+    }
+    return at;
+}
+
 /* Returns SIM_NEVER if no fault has begun since the leader worked. */
 static SimTime
 cut_off_at(const FailoverTime *time)
 {
     uint64_t kept = MIN(time->fault_count, FAILOVER_TIME_FAULTS);
-    SimTime worked = MAX(time->served_began, time->elected_at);
+    SimTime connected = connected_at(time);
+    SimTime worked = MAX(MIN(time->served_began, connected), time->elected_at);
 
     for (uint64_t i = time->fault_count - kept; i < time->fault_count; i++) {
         if (time->faults[i % FAILOVER_TIME_FAULTS] >= worked) {

@@ -5,7 +5,8 @@
  * A leader that goes down or is paused is lost at that moment. A leader that is
  * cut off keeps running, and gives up or is replaced only later. It counts as
  * lost at the first fault after its last successful operation began or, without
- * such a fault, when that operation ended.
+ * such a fault, when that operation ended. A lease lets it answer reads while it is cut off,
+ * so operations count only while its messages reach a majority.
  *
  * The takeover is the part of that time until the next leader was elected. It
  * does not depend on when clients ask. So a leader that no fault has hit counts
@@ -20,6 +21,7 @@
 #include <stdbool.h>
 
 #include "nodes/node.h"
+#include "nodes/node_set.h"
 
 /* The most recent faults that are remembered. */
 #define FAILOVER_TIME_FAULTS 16u
@@ -50,7 +52,28 @@ typedef struct FailoverTime {
     SimTime faults[FAILOVER_TIME_FAULTS]; /* a ring of their beginnings */
     uint64_t fault_count;
     SimTime idle_fault; /* the last fault that began while clients were idle */
+    /* The nodes to which `leader` has sent, those of them whose last message
+     * a partition has lost, and when it last sent one that was not cut. */
+    NodeSet peers, cut;
+    SimTime passed_at[NODE_SET_MAX + 1];
 } FailoverTime;
+
+/* Node @from sends to node @to. @cut is true if a partition loses the message. */
+static inline void
+failover_time_send(FailoverTime *time, SimTime at, NodeId from, NodeId to,
+                   bool cut)
+{
+    if (from != time->leader || to == from || to == 0 || to > NODE_SET_MAX) {
+        return;
+    }
+    node_set_add(&time->peers, to);
+    if (cut) {
+        node_set_add(&time->cut, to);
+    } else {
+        node_set_remove(&time->cut, to);
+        time->passed_at[to] = at;
+    }
+}
 
 void failover_time_fault(FailoverTime *time, SimTime at);
 void failover_time_elected(FailoverTime *time, SimTime at, NodeId node);

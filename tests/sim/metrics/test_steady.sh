@@ -89,6 +89,14 @@ for seed in 1 2 3; do
     is takeover_max_ns $(($(elected 10e9) - 10000000000))
 done
 
+# A leader that is cut off is lost, although its lease still answers reads.
+for side in leader 'leader, one'; do
+    run --set nodes.count=5 --set nodes.config.reads=lease \
+        --set 'clients=[{rate: 50/s, mix: {read: 1}}]' \
+        --set "faults.timed=[{at: 10 s, kind: partition, groups: [[$side], rest]}]"
+    is takeover_max_ns $(($(elected 10e9) - 10000000000))
+done
+
 # Clients that have stopped do not dilute an outage.
 run --set clients.0.stop=16s --set clients.1.stop=16s
 check_figures 16e9
