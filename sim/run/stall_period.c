@@ -33,6 +33,7 @@ stall_period_find(Stall *stall, const RunResult *result, const Expect *expect)
     const RunViolation *violation = &result->violations[0];
     SimTime at = violation->at, since = violation->since, length = 0;
     bool found = g_strv_contains(checks, violation->check);
+    SimTime start = 0; /* the criterion ignores the time before */
     Criterion one;
 
     if (since >= at) {
@@ -53,6 +54,9 @@ stall_period_find(Stall *stall, const RunResult *result, const Expect *expect)
             continue;
         }
         found = demands_progress(&one);
+        if (g_str_has_prefix(one.metric, "steady_")) {
+            start = run_metric(result, "startup_ns");
+        }
         if (one.subject == CRITERION_METRIC && one.at_least &&
             !g_str_equal(one.metric, "operations_ok")) {
             g_strlcpy(stall->metric, one.metric, sizeof stall->metric);
@@ -64,6 +68,10 @@ stall_period_find(Stall *stall, const RunResult *result, const Expect *expect)
             stall->slow = one.ppm < 990000 || one.ppm > CRITERION_MAX ||
                           run_metric(result, "latency_p50_ns") > one.bound;
             since = stall->slow ? at : since;
+        } else if (g_str_has_prefix(one.metric, "steady_latency_") &&
+                   run_metric(result, "steady_latency_p50_ns") > one.bound) {
+            stall->slow = true;
+            since = at;
         } else if (one.subject != CRITERION_CONVERGED) {
             /* A short outage explains only a limit on outages. */
             length = run_metric(result, "outage_max_ns");
@@ -75,7 +83,7 @@ stall_period_find(Stall *stall, const RunResult *result, const Expect *expect)
     stall->named = g_regex_match_simple("(task|member|message) \\d",
                                         violation->message, 0, 0);
     stall->whole = since >= at || (since <= result->plan_origin && length == 0);
-    stall->from = since < at ? since : 0;
+    stall->from = since < at ? since : start < at ? start : 0;
     stall->until = since < at && length > 0
                        ? MIN(at, violation->until ?: since + length)
                        : at;

@@ -34,6 +34,14 @@ expect 1 "$seedbed" run raft.yaml --no-out --set duration=30s --set clients.0.th
     --set 'faults.timed=[{at: 2 s, kind: kill, nodes: all}]'
 says '^  period .* to (2[0-9]|30)\.[0-9]+ s$'
 
+# The first election does not explain a figure that leaves it out.
+for part in p50 max; do
+    expect 1 "$seedbed" run raft.yaml --no-out --set disk.sync=40ms --set clients.0.timeout=150ms \
+        --set "expect.criteria=[steady-latency.$part <= 30 ms]"
+    says '^  cause +requests are slow'
+    says_not '^  period +0.000 s'
+done
+
 # The nodes work, but the client cannot reach them.
 stalls raft.yaml '{at: 2 s, kind: partition, nodes: c4, to: [n1, n2, n3]}' "a client's link is cut"
 says '^  requests +[0-9]+ at n'
