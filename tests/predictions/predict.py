@@ -128,8 +128,8 @@ def measure(cases: list[Case], rounds: int) -> Figures:
     random.shuffle(runs)  # so that the busy cases seldom meet
     print(f"{len(runs)} live runs of about a minute, four at a time for each core", flush=True)
     with ThreadPoolExecutor(4 * len(os.sched_getaffinity(0))) as pool:
-        for job in [pool.submit(case.measure, live) for case in runs]:
-            job.result()
+        # After a failure, map() cancels the runs that have not begun.
+        list(pool.map(lambda case: case.measure(live), runs))
     return live
 
 
