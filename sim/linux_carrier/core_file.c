@@ -161,11 +161,19 @@ load_bias(const Target *self, const Mapping *file, const Elf64_Ehdr *header)
     return file->start - (segment.p_vaddr - segment.p_offset);
 }
 
-/* Returns the function at the linked @address of @file, or NULL if it is not
- * the user's. The caller owns it. Only symbols are read, so the result does
- * not depend on debugging information or on the tools of this machine. */
+static Slice
+contents_of(GMappedFile *mapped)
+{
+    return mapped == NULL ? slice_text("")
+                          : slice_of(g_mapped_file_get_contents(mapped),
+                                     g_mapped_file_get_length(mapped));
+}
+
+/* Returns the function at the linked @address of @file, or NULL. The caller
+ * owns it. With @go it is from Go's table, and else from the symbols, if it is
+ * the user's. So it depends on no debugging information, and on no tool. */
 static char *
-own_function(Slice file, uint64_t address)
+function_at(Slice file, uint64_t address, bool go)
 {
     g_autoptr(GArray) all = g_array_new(FALSE, FALSE, sizeof(CodeFunction));
     uint64_t linked;
@@ -173,12 +181,16 @@ own_function(Slice file, uint64_t address)
     uint64_t offset = address - linked + (uint64_t)(text.data - file.data);
     char *name = NULL;
 
-    code_scan_functions(file, "", all);
+    if (go) {
+        go_symbols_functions(file, all);
+    } else {
+        code_scan_functions(file, "", all);
+    }
     for (unsigned i = 0; i < all->len; i++) {
         CodeFunction *one = &g_array_index(all, CodeFunction, i);
 
         if (name == NULL && offset - one->offset < one->size &&
-            !g_regex_match_simple(NOT_OWN, one->name, G_REGEX_RAW, 0)) {
+            (go || !g_regex_match_simple(NOT_OWN, one->name, G_REGEX_RAW, 0))) {
             name = g_steal_pointer(&one->name);
         }
         g_free(one->name);
@@ -204,12 +216,10 @@ own_frame(const Target *self, const gregset_t general)
         g_autoptr(GMappedFile) mapped = g_mapped_file_new(path, FALSE, NULL);
         /* A return address may be behind the end of its function. */
         uint64_t linked = rip - (i > 0) - load_bias(self, file, &header);
-        Slice bytes = mapped == NULL
-                          ? slice_text("")
-                          : slice_of(g_mapped_file_get_contents(mapped),
-                                     g_mapped_file_get_length(mapped));
-        char *name =
-            has_symbols(path, &header) ? own_function(bytes, linked) : NULL;
+        Slice bytes = contents_of(mapped);
+        char *name = has_symbols(path, &header)
+                         ? function_at(bytes, linked, false)
+                         : NULL;
         CallFrame frame;
 
         if (name != NULL || !call_frame_find(bytes, linked, &frame)) {
@@ -247,7 +257,10 @@ core_file_name_place(pid_t pid, MailboxView *view)
 
             name = symbol != NULL ? code_scan_plain_name(symbol) : NULL;
         } else {
-            name = go_symbols_function(path, linked);
+            g_autoptr(GMappedFile) mapped =
+                g_mapped_file_new(path, FALSE, NULL);
+
+            name = function_at(contents_of(mapped), linked, true);
         }
         if (name == NULL && strstr(path, ".so") != NULL) {
             name = g_path_get_basename(path);

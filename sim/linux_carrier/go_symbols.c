@@ -12,7 +12,7 @@
 #define SAMPLE 128u
 
 /* Offsets in the header. */
-enum { COUNT = 8, TEXT = 24, NAMES = 32, FUNCTIONS = 64 };
+enum { COUNT = 8, NAMES = 32, FUNCTIONS = 64 };
 
 typedef struct Table {
     const char *bytes;
@@ -72,29 +72,9 @@ find_table(Table *table)
     return false;
 }
 
-char *
-go_symbols_function(const char *path, uint64_t address)
-{
-    g_autoptr(GMappedFile) file = g_mapped_file_new(path, FALSE, NULL);
-    size_t size = file != NULL ? g_mapped_file_get_length(file) : 0;
-    Table table = {size > 0 ? g_mapped_file_get_contents(file) : NULL, size};
-
-    while (find_table(&table)) {
-        uint64_t offset = address - number_at(table, TEXT, 8);
-
-        for (uint64_t row = 0; row < count_of(table); row++) {
-            if (start_of(table, row) <= offset &&
-                offset < start_of(table, row + 1)) {
-                return name_of(table, row);
-            }
-        }
-    }
-    return NULL;
-}
-
-/* Returns where the code of @table is in @file, or 0. Not all linkers write
- * that into the header. But most functions follow a padding of int3, and then
- * do not begin with one. */
+/* Returns where the code of @table is in @file, or 0. The header has that
+ * only before Go 1.26, and not from all linkers. But most functions follow a
+ * padding of int3, and then do not begin with one. */
 static size_t
 find_text(Slice file, Table table)
 {

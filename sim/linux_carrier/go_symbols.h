@@ -6,11 +6,8 @@
 
 #include "sim/linux_carrier/code_scan.h"
 
-/* Returns the function that was linked at @address of the file @path. The
- * caller owns it. Returns NULL if there is none, or if Go 1.18 or later has not
- * made the file. */
-char *go_symbols_function(const char *path, uint64_t address);
-/* Appends the functions of @file to @out, like code_scan_functions(). */
+/* Appends the functions of @file to @out, like code_scan_functions(). There are
+ * none unless Go 1.18 or later has made the file. */
 void go_symbols_functions(Slice file, GArray *out);
 
 #endif
