@@ -5,8 +5,8 @@
  * A leader that goes down or is paused is lost at that moment. A leader that is
  * cut off keeps running, and gives up or is replaced only later. It counts as
  * lost at the first fault after its last successful operation began or, without
- * such a fault, when that operation ended. A lease lets it answer reads while it is cut off,
- * so operations count only while its messages reach a majority.
+ * such a fault, when that operation ended. A lease lets it answer reads while
+ * it is cut off, so operations count only while its messages reach a majority.
  *
  * The takeover is the part of that time until the next leader was elected. It
  * does not depend on when clients ask. So a leader that no fault has hit counts
@@ -58,7 +58,7 @@ typedef struct FailoverTime {
     SimTime passed_at[NODE_SET_MAX + 1];
 } FailoverTime;
 
-/* Node @from sends to node @to. @cut is true if a partition loses the message. */
+/* Node @from sends to node @to. With @cut, a partition loses the message. */
 static inline void
 failover_time_send(FailoverTime *time, SimTime at, NodeId from, NodeId to,
                    bool cut)
