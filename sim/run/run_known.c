@@ -193,12 +193,17 @@ run_known_filter_unknown(RunKnown *known, RunResult *result, SimTime end)
 {
     g_autofree char *reason = signature_of_message(result->unknown);
     g_autofree char *kind = g_strconcat(KNOWN_FAILURES_UNKNOWN, reason, NULL);
+    /* Not every build and machine can name the function of a stuck thread. */
+    g_auto(GStrv) parts =
+        g_regex_split_simple(" in \\S+(?= at #; )", kind, G_REGEX_RAW, 0);
+    g_autofree char *unnamed = g_strjoinv("", parts);
     RunViolation failure = {.at = end};
 
     g_strlcpy(failure.message, result->unknown, sizeof failure.message);
     known->failures++;
     if (result->unknown[0] != '\0' && !result->interrupted &&
-        accepts(known, kind, &failure, result)) {
+        (accepts(known, kind, &failure, result) ||
+         accepts(known, unnamed, &failure, result))) {
         result->unknown[0] = '\0';
     }
 }

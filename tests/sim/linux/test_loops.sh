@@ -56,6 +56,10 @@ done
 
 run 2 true --set 'nodes.command=bin/loops forever' --set duration=3s
 says 'node 1 at 3.000 s: a thread is stuck .*/bin/loops (in never_ends )?at 0x'
+# An entry accepts it even if it was written without the function.
+stuck=$(sed -n 's|.*\(a thread is stuck .*/bin/loops\) .*\(; see .*\)|\1 at #\2|p' "$folder/stdout")
+echo "- {reason: slow, kind: 'unknown: node # at # s: $stuck'}" >known.yaml
+run 0 true --set 'nodes.command=bin/loops forever' --set duration=3s --known known.yaml
 run 1 'sleep 2; false' --set 'nodes.command=bin/loops forever' --set duration=3s
 says '^  in a loop   node 1: .*/bin/loops '
 run 0 'timeout 2 bin/loops forever; true'
