@@ -403,6 +403,14 @@ section_named(Slice file, const Elf64_Ehdr *header, const char *wanted)
 }
 
 Slice
+code_scan_contents(GMappedFile *mapped)
+{
+    return mapped == NULL ? slice_text("")
+                          : slice_of(g_mapped_file_get_contents(mapped),
+                                     g_mapped_file_get_length(mapped));
+}
+
+Slice
 code_scan_section(Slice file, const char *name, uint64_t *address)
 {
     Elf64_Ehdr header;

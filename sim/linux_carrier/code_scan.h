@@ -8,6 +8,8 @@
 
 #include "sim/linux/mailbox.h"
 
+/* Returns the bytes of @mapped, or none if it is NULL. */
+Slice code_scan_contents(GMappedFile *mapped);
 /* Returns NULL if @file is no ELF file of 64 bits. It may be damaged. */
 GArray *code_scan_file(Slice file);
 /* Scans @memory, in which a thread is about to execute the byte @entry. */

@@ -161,14 +161,6 @@ load_bias(const Target *self, const Mapping *file, const Elf64_Ehdr *header)
     return file->start - (segment.p_vaddr - segment.p_offset);
 }
 
-static Slice
-contents_of(GMappedFile *mapped)
-{
-    return mapped == NULL ? slice_text("")
-                          : slice_of(g_mapped_file_get_contents(mapped),
-                                     g_mapped_file_get_length(mapped));
-}
-
 /* Returns the function at the linked @address of @file, or NULL. The caller
  * owns it. With @go it is from Go's table, and else from the symbols, if it is
  * the user's. So it depends on no debugging information, and on no tool. */
@@ -216,7 +208,7 @@ own_frame(const Target *self, const gregset_t general)
         g_autoptr(GMappedFile) mapped = g_mapped_file_new(path, FALSE, NULL);
         /* A return address may be behind the end of its function. */
         uint64_t linked = rip - (i > 0) - load_bias(self, file, &header);
-        Slice bytes = contents_of(mapped);
+        Slice bytes = code_scan_contents(mapped);
         char *name = has_symbols(path, &header)
                          ? function_at(bytes, linked, false)
                          : NULL;
@@ -260,7 +252,7 @@ core_file_name_place(pid_t pid, MailboxView *view)
             g_autoptr(GMappedFile) mapped =
                 g_mapped_file_new(path, FALSE, NULL);
 
-            name = function_at(contents_of(mapped), linked, true);
+            name = function_at(code_scan_contents(mapped), linked, true);
         }
         if (name == NULL && strstr(path, ".so") != NULL) {
             name = g_path_get_basename(path);

@@ -88,9 +88,7 @@ read_table(const char *path, const char *name)
     g_autoptr(GArray) found = g_array_new(FALSE, FALSE, sizeof(CodeFunction));
     GArray *all = g_array_new(FALSE, FALSE, sizeof(Function));
     bool own = !g_regex_match_simple(RUNTIME_FILES, name, G_REGEX_RAW, 0);
-    Slice file = mapped == NULL ? slice_of("", 0)
-                                : slice_of(g_mapped_file_get_contents(mapped),
-                                           g_mapped_file_get_length(mapped));
+    Slice file = code_scan_contents(mapped);
 
     code_scan_functions(file, name, found);
     go_symbols_functions(file, found);

@@ -92,8 +92,7 @@ sites_by_content(const char *path)
     if (file == NULL) {
         return NULL;
     }
-    bytes = slice_of(g_mapped_file_get_contents(file),
-                     g_mapped_file_get_length(file));
+    bytes = code_scan_contents(file);
     key = key_of(bytes.data, bytes.size);
     sites = load(key);
     if (sites == NULL && (sites = code_scan_file(bytes)) != NULL) {

@@ -75,3 +75,9 @@ echo 'package main; import "time"; func main() { for { time.Sleep(1e7) } }' >nap
 go build -ldflags=-s -o p/nap nap.go
 node 0 ./nap --set 'faults={timed: [{at: 1 s, kind: stall, nodes: n1, function: Sleep, amount: 1 s}]}'
 says 'stalls in time\.Sleep'
+
+# So does the verdict about a loop.
+echo 'package main; func main() { for {} }' >spin.go
+go build -ldflags=-s -o p/spin spin.go
+node 2 'GODEBUG=asyncpreemptoff=1 ./spin'
+says 'a thread is stuck .* in main\.main at 0x'
