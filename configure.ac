@@ -163,8 +163,6 @@ SEEDBED_NEED([XXHASH],[libxxhash >= 0.8],[libxxhash-dev])
 SEEDBED_NEED([ARCHIVE],[libarchive >= 3.4],[libarchive-dev])
 SEEDBED_NEED([ZSTD],[libzstd],[libzstd-dev])
 SEEDBED_NEED([ZLIB],[zlib],[zlib1g-dev])
-SEEDBED_NEED([BROTLI],[libbrotlidec],[libbrotli-dev])
-SEEDBED_NEED([NGHTTP2],[libnghttp2],[libnghttp2-dev])
 SEEDBED_NEED([SQLITE],[sqlite3 >= 3.33],[libsqlite3-dev])
 SEEDBED_NEED([JSON],[json-glib-1.0 >= 1.6],[libjson-glib-dev])
 SEEDBED_NEED([UV],[libuv >= 1.40],[libuv1-dev])
@@ -179,8 +177,11 @@ AC_SUBST([DEFLATE_LIBS])
 dnl Debian has no pkg-config files for these three.
 AC_CHECK_HEADER([http_parser.h],[],[missing="$missing libhttp-parser-dev"])
 AC_CHECK_HEADER([wslay/wslay.h],[],[missing="$missing libwslay-dev"])
-AC_CHECK_DECL([ZydisDecoderDecodeInstruction],[],
-  [missing="$missing libzydis-dev"],[#include <Zydis/Zydis.h>])
+AM_COND_IF([LINUX],
+  [AC_CHECK_DECL([ZydisDecoderDecodeInstruction],[AC_SUBST([ZYDIS_LIBS],[-lZydis])],
+     [missing="$missing libzydis-dev"],[#include <Zydis/Zydis.h>])
+   SEEDBED_NEED([BROTLI],[libbrotlidec],[libbrotli-dev])
+   SEEDBED_NEED([NGHTTP2],[libnghttp2],[libnghttp2-dev])])
 AC_PATH_PROG([PROTOC],[protoc])
 AS_IF([test -z "$PROTOC"],[missing="$missing protobuf-compiler"])
 AC_PATH_PROG([PROTOC_GEN_C],[protoc-gen-c])

@@ -14,7 +14,7 @@ LIBS_NETMODEL = libnetmodel.a $(LIBS_NODES)
 # The loader searches in this order, so libraries with few symbols come last.
 # Nothing refers to a plugin, so the linker would not take it from libsim.a.
 LIBS_SIM = $(filter %companion_table.o %_plugin.o,$(libsim_a_OBJECTS)) \
-	libsim.a $(LIBS_NETMODEL) $(JSON_LIBS) $(YAML_LIBS) $(ZSTD_LIBS) -lZydis \
+	libsim.a $(LIBS_NETMODEL) $(JSON_LIBS) $(YAML_LIBS) $(ZSTD_LIBS) $(ZYDIS_LIBS) \
 	$(SQLITE_LIBS) $(OPENSSL_LIBS) $(NGHTTP2_LIBS) $(ZLIB_LIBS) $(BROTLI_LIBS) \
 	-lpthread -lm
 
