@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Every night: build, the canary, five hours of new seeds, and what is new,
 # goes on or is gone since the night before. The results are kept as an
-# artifact; failures appear as test cases and as capsules to be replayed.
+# artifact; failures appear as test cases and as run folders to be replayed.
 # Beside it, the slow checks; and how soon each planted bug is found: one that is
 # not fails the job.
 name: nightly

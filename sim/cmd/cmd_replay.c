@@ -117,7 +117,7 @@ cmd_replay(int argc, char **argv)
 
     complete_gdb(argv);
     if (!command_parse(&argc, &argv, "DIR",
-                       "seedbed replay out/compose/7 --until 5.2s --exec api:1",
+                       "seedbed replay out/lease/2 --until 13.3s --print-trace",
                        entries, NULL, 1, 1, operands, &status)) {
         return status;
     }

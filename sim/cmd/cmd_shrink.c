@@ -77,7 +77,7 @@ cmd_shrink(int argc, char **argv)
     char *operands[1];
     int status;
 
-    if (!command_parse(&argc, &argv, "DIR", "seedbed shrink out/compose/7",
+    if (!command_parse(&argc, &argv, "DIR", "seedbed shrink out/lease/2",
                        entries, NULL, 1, 1, operands, &status)) {
         return status;
     }

@@ -67,7 +67,7 @@ cmd_why(int argc, char **argv)
     char *operands[1];
     int status;
 
-    if (!command_parse(&argc, &argv, "DIR", "seedbed why out/compose/7",
+    if (!command_parse(&argc, &argv, "DIR", "seedbed why out/lease/2",
                        entries, NULL, 1, 1, operands, &status)) {
         return status;
     }

@@ -248,10 +248,14 @@ plug_in(void)
                                      .close = close_files,
                                      .visit = visit,
                                      .keeps_files = node_files_are_kept};
-    static const RunHostFiles files = {host_files_prepare, host_files_watch,
-                                       host_files_hash,    pinned_copies_end,
-                                       host_files_check,   host_files_store,
-                                       host_files_rename,  host_files_load};
+    static const RunHostFiles files = {.prepare = host_files_prepare,
+                                       .watch = host_files_watch,
+                                       .hash = host_files_hash,
+                                       .release = pinned_copies_end,
+                                       .check = host_files_check,
+                                       .store = host_files_store,
+                                       .rename = host_files_rename,
+                                       .load = host_files_load};
 
     run_observer_plugin = &plugin;
     run_host_files = &files;

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Each verb in `seedbed --help` does its main work once. Other tests judge the
-# details; this one is for the sanitizers.
+# Each verb in `seedbed --help-all` does its main work once. Other tests judge
+# the details; this one is for the sanitizers.
 set -eu
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
 requires /usr/bin/python3

@@ -175,7 +175,7 @@ expect 254 "$seedbed" shrink cut --for soon
 complains "seedbed shrink: --for: found 'soon', expected a time such as \"30 s\""
 expect 254 "$seedbed" shrink
 expect 0 "$seedbed" shrink --help
-says '^  seedbed shrink out/compose/7$'
+says '^  seedbed shrink out/lease/2$'
 mkdir full
 echo x >full/mine
 expect 255 "$seedbed" shrink losses --out full

@@ -88,7 +88,7 @@ expect 254 "$seedbed" why cut --for soon
 complains "seedbed why: --for: found 'soon', expected a time such as \"30 s\""
 expect 254 "$seedbed" why
 expect 0 "$seedbed" why --help
-says '^  seedbed why out/compose/7$'
+says '^  seedbed why out/lease/2$'
 cp -r cut edited
 rm -r edited/why
 sed -i 's/"check" : "operations"/"check" : "one-vote"/' edited/run.json
