@@ -246,7 +246,9 @@ steady_figures(const Steady *steady, SimTime now, SimTime step)
                              STEADY_NONE,
                              STEADY_NONE,
                              steady->series[ALL].times,
-                             later && steady->followed};
+                             later && steady->followed,
+                             tally->outage.longest_at,
+                             tally->outage.longest_until};
 
     for (unsigned i = 0; !steady->series[ALL].measured && i < STEADY_QUANTILES;
          i++) {

@@ -44,6 +44,8 @@ typedef struct SteadyFigures {
     uint64_t healthy_ppb; /* the share of successes until `healthy_to` */
     SteadyTimes times;    /* STEADY_NONE until steady_close() */
     bool after_start;     /* an operation ended after the start */
+    /* When the longest outage began and ended. */
+    SimTime outage_from, outage_to;
 } SteadyFigures;
 
 typedef struct Steady Steady;

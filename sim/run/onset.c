@@ -17,6 +17,7 @@
 #include "nodes/client.h"
 #include "nodes/cold.h"
 #include "nodes/probes.h"
+#include "sim/checks/criteria_data.h"
 #include "sim/scenario/nemesis.h"
 
 #define APPLIES                                                                \
@@ -49,7 +50,8 @@ static void find_unmet(const Onset *onset, const CriterionResult *result,
 static void find_late(const char *what, bool progress, SimTime due,
                       RunViolation *violation);
 static void find_lag(const Onset *onset, NodeId node, RunViolation *violation);
-static void find_pause(const Onset *onset, RunViolation *violation);
+static void find_pause(const Onset *onset, bool steady,
+                       RunViolation *violation);
 static NodeId last_of_all(const ClusterView *view);
 static void begin(RunViolation *violation, SimTime since, const char *format,
                   ...) G_GNUC_PRINTF(3, 4);
@@ -143,6 +145,10 @@ find_unmet(const Onset *onset, const CriterionResult *result,
                   result->since, violation);
         return;
     }
+    if (criteria_data_is_steady(&one)) {
+        find_pause(onset, true, violation);
+        return;
+    }
     switch (one.subject) {
     case CRITERION_CONVERGED:
         if (result->measured < result->bound) {
@@ -162,15 +168,10 @@ find_unmet(const Onset *onset, const CriterionResult *result,
               "the slowest operation begins, which takes %.3f s",
               (double)onset->slowest.length / 1e9);
         break;
-    case CRITERION_AVAILABILITY:
-    case CRITERION_ERROR_RATE:
-    case CRITERION_THROUGHPUT:
-        find_pause(onset, violation);
-        break;
     case CRITERION_METRIC:
         if (strcmp(one.metric,
                    one.at_least ? "operations_ok" : "outage_max_ns") == 0) {
-            find_pause(onset, violation);
+            find_pause(onset, false, violation);
         }
         break;
     default:
@@ -213,15 +214,18 @@ find_lag(const Onset *onset, NodeId node, RunViolation *violation)
     }
 }
 
+/* With @steady, the start of the cluster does not count. */
 static void
-find_pause(const Onset *onset, RunViolation *violation)
+find_pause(const Onset *onset, bool steady, RunViolation *violation)
 {
-    const Outage *outage = metrics_outage(onset->metrics);
+    const Outage *whole = metrics_outage(onset->metrics);
+    SteadyFigures later = metrics_steady(onset->metrics);
 
-    violation->until = outage->longest_until;
-    begin(violation, outage->longest_at,
+    steady = steady && later.outage != STEADY_NONE;
+    violation->until = steady ? later.outage_to : whole->longest_until;
+    begin(violation, steady ? later.outage_from : whole->longest_at,
           "the longest time without a successful operation begins: %.3f s",
-          (double)outage->longest / 1e9);
+          (double)(steady ? later.outage : whole->longest) / 1e9);
 }
 
 /* Returns the running node that has applied least, or 0 if none runs. */

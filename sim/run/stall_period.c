@@ -6,6 +6,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/checks/criteria_data.h"
 #include "sim/engine/tcp.h"
 
 /* Returns true if the criterion @one demands progress. */
@@ -54,7 +55,8 @@ stall_period_find(Stall *stall, const RunResult *result, const Expect *expect)
             continue;
         }
         found = demands_progress(&one);
-        if (g_str_has_prefix(one.metric, "steady_")) {
+        if (g_str_has_prefix(one.metric, "steady_") ||
+            criteria_data_is_steady(&one)) {
             start = run_metric(result, "startup_ns");
         }
         if (one.subject == CRITERION_METRIC && one.at_least &&
@@ -74,7 +76,9 @@ stall_period_find(Stall *stall, const RunResult *result, const Expect *expect)
             since = at;
         } else if (one.subject != CRITERION_CONVERGED) {
             /* A short outage explains only a limit on outages. */
-            length = run_metric(result, "outage_max_ns");
+            length = run_metric(result, criteria_data_is_steady(&one)
+                                            ? "steady_outage_max_ns"
+                                            : "outage_max_ns");
             since = length >= SIM_S || strstr(one.metric, "outage") != NULL
                         ? violation->since
                         : at;

@@ -46,12 +46,12 @@ by_rank(const void *left, const void *right)
 {
     const StallHold *one = *(StallHold *const *)left;
     const StallHold *other = *(StallHold *const *)right;
-    /* The leader's delays have the same effect, so the strongest counts. */
-    bool delays = one->what.kind <= WORLD_HOLD_LINK_LOSS &&
-                  other->what.kind <= WORLD_HOLD_LINK_LOSS;
+    /* Among delays, and among full stops, the strongest counts. */
+    bool alike = (one->what.kind <= WORLD_HOLD_LINK_LOSS) ==
+                 (other->what.kind <= WORLD_HOLD_LINK_LOSS);
 
     return (int)(one->role - other->role)
-               ?: (delays ? (int)(other->strength - one->strength) : 0)
+               ?: (alike ? (int)(other->strength - one->strength) : 0)
                ?: (int)(one->what.kind - other->what.kind)
                ?: memcmp(&one->what, &other->what, sizeof one->what);
 }

@@ -42,6 +42,15 @@ for part in p50 max; do
     says_not '^  period +0.000 s'
 done
 
+# The period is the judged outage, and its longest fault is the cause.
+expect 1 "$seedbed" run raft.yaml --no-out --set 'expect.criteria=[steady-outage <= 2 s]' \
+    --set nodes.count=5 --set 'faults={beyond_budget: true, timed: [
+        {at: 2 s, kind: crash, nodes: [n1, n2, n3], for: 4 s},
+        {at: 3 s, kind: partition, nodes: n5, for: 1 s}]}'
+says '^  cause +no leader: a node is down$'
+says '^  period +2\.[0-9]+ s to [67]\.[0-9]+ s$'
+says 'the longest time without a successful operation begins'
+
 # The nodes work, but the client cannot reach them.
 stalls raft.yaml '{at: 2 s, kind: partition, nodes: c4, to: [n1, n2, n3]}' "a client's link is cut"
 says '^  requests +[0-9]+ at n'
