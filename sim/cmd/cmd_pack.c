@@ -79,6 +79,12 @@ pack(const char *path, bool images, const char *file, const char *into)
                             : "holds secrets (see --no-secrets)");
     name_secrets(file, SECRET_STAYS,
                  "holds secrets that are common words or in binary files");
+    if (no_secrets && folder->scenario_edited) {
+        command_complain("pack",
+                         "warning: %s may hold secrets, because scenario.yaml "
+                         "has changed since the run",
+                         file);
+    }
     if (history) {
         command_complain("pack", "%s holds objects of your Git history", file);
     }

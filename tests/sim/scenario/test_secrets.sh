@@ -25,6 +25,11 @@ grep -q 'a replay needs.* MAIL' "$folder/stderr" || fail "pack names no variable
 tar -xzOf sent/*.gz >unpacked
 expect 1 grep -aoE 'zebra|emVicm' unpacked ./*.xml ./*.txt ./*/report.html ./*/summary.json # also Base64
 expect 1 grep -aoE zebra ./*/results.sqlite*
+cp -r "$(find sweep/failures -mindepth 1 -maxdepth 1 | head -n 1)" damaged
+truncate -s 20 damaged/scenario.yaml
+expect 0 "$seedbed" pack damaged --no-secrets
+grep -q 'may hold secrets' "$folder/stderr" || fail "pack trusts a damaged scenario"
+rm -r damaged damaged.tar.gz
 
 export API_TOKEN='zebra"a b' API_KEY=zebra-c DB_PASSWORD=zebra-d AUTHORIZATION=zebra-e MAIL=wrong-value
 expect 254 "$seedbed" replay sent/*.gz
