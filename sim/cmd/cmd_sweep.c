@@ -79,8 +79,8 @@ cmd_sweep(int argc, char **argv)
     sweep_output_discard_junit(argv);
     if (command_parse(
             &argc, &argv, "SCENARIO",
-            "seedbed sweep --for 8h --run api -- pytest\n"
-            "  seedbed sweep raft-chaos --vary nodes.count=3,5 --repeat 100",
+            "seedbed sweep raft-chaos --vary nodes.count=3,5 --repeat 100\n"
+            "  seedbed sweep compose.yaml --for 8h --run api -- pytest",
             entries, &given.shared, 1, 1, operands, &status)) {
         status = cmd_sweep_run(&given, operands[0],
                                (SweepOptions){.command = command});

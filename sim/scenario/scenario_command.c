@@ -403,7 +403,9 @@ read_group(const Keys *keys, const Scenario *scenario, const char *program,
     }
     if (scenario_images == NULL) {
         return refuse(keys,
-                      command->image ? "image" : scenario_command_key(command),
+                      command->image  ? "image"
+                      : command->text ? scenario_command_key(command)
+                                      : "program",
                       "found a Linux program, " SCENARIO_NEEDS_LINUX);
     }
     if (!read_image(keys, command)) {

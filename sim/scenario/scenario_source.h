@@ -7,7 +7,7 @@
 #include "sim/scenario/yaml/yaml_tree.h"
 
 /* The end of a message about something that this build lacks. */
-#define SCENARIO_NEEDS_LINUX "which needs a build with Linux programs"
+#define SCENARIO_NEEDS_LINUX "which needs a build without --disable-linux"
 #define SCENARIO_FOUND_TEST                                                    \
     "%s: found a result of `seedbed test`, " SCENARIO_NEEDS_LINUX
 

@@ -18,7 +18,7 @@ EXTRA_DIST += %D%/long.txt %D%/README.md %D%/linux
 # The test of a build with --disable-linux.
 EXTRA_DIST += %D%/without_linux.sh
 .PHONY: check-core
-check-core: all
+check-core: all tests/sim/sweep/ask_sqlite
 	rm -rf installed-core
 	$(MAKE) $(AM_MAKEFLAGS) install DESTDIR=$(abs_builddir)/installed-core >/dev/null
 	grep -q shrink installed-core$(bashdir)/seedbed

@@ -10,7 +10,7 @@ cd "$folder"
 refuses() {
     expect 254 "$seedbed" "$@"
     if [ "$(wc -l <stderr)" != 1 ] ||
-        ! grep -q 'needs a build with Linux programs' stderr; then
+        ! grep -q 'needs a build without --disable-linux' stderr; then
         fail "$*: $(cat stderr)"
     fi
 }
@@ -19,7 +19,8 @@ echo '{duration: 1 s, nodes: {count: 1, command: "true"}}' >command.yaml
 echo '{duration: 1 s, nodes: {count: 1, image: none.tar}}' >image.yaml
 echo 'services: {db: {image: none}}' >compose.yaml
 echo '{duration: 1 s, nodes: {count: 1}, clients: [{command: "true"}]}' >client.yaml
-for file in command.yaml client.yaml image.yaml compose.yaml; do
+echo '{duration: 1 s, nodes: {count: 1, program: command}}' >program.yaml
+for file in command.yaml client.yaml image.yaml program.yaml compose.yaml; do
     refuses run $file
     refuses sweep $file --seeds 1..2 --jobs 1
 done
@@ -51,6 +52,10 @@ expect 0 "$seedbed" pack run
 expect 1 "$seedbed" sweep fails.yaml --seeds 1..2 --jobs 1 --quiet --out sweep
 expect 0 "$seedbed" report sweep
 expect 1 "$seedbed" retest sweep --jobs 1
+cp -r sweep project
+"$build/tests/sim/sweep/ask_sqlite" project/results.sqlite \
+    "update sweep set value = 'compose.tests=tests' where name = 'sets'"
+refuses merge merged project
 expect 0 "$seedbed" list scenarios
 says raft-chaos
 if grep 'needs a build' stdout; then

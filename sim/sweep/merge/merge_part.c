@@ -167,6 +167,14 @@ read_command(MergePart *part, GError **error)
                     part->folder);
         return false;
     }
+    if (scenario_source_translator == NULL && !part->is_test &&
+        g_regex_match_simple("(^|\\s)compose\\.",
+                             merge_part_value(part, "sets"), G_REGEX_RAW, 0)) {
+        g_set_error(error, RESULTS_ERROR_DOMAIN, 0,
+                    "%s: found a Compose project, " SCENARIO_NEEDS_LINUX,
+                    part->folder);
+        return false;
+    }
     read_run_options(part, words);
     part->words = arguments_new(words);
     for (unsigned i = 0; i < G_N_ELEMENTS(dropped); i++) {
