@@ -152,9 +152,8 @@ run(Live *live)
         live_log("the folder %s now belongs to %s", live->config->data, words);
     } else if (opened) {
         start_node(live);
-        if (!live->halted) {
-            uv_run(&live->loop, UV_RUN_DEFAULT);
-        }
+        /* If the node has halted already, this only clears uv_stop(). */
+        uv_run(&live->loop, UV_RUN_DEFAULT);
     }
     close_all(live);
     live_log_close();

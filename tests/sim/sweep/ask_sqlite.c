@@ -19,6 +19,7 @@ main(int argc, char **argv)
             SQLITE_OK) {
         fprintf(stderr, "ask_sqlite: %s\n",
                 database != NULL ? sqlite3_errmsg(database) : "no query");
+        sqlite3_close(database);
         return EXIT_FAILURE;
     }
     sqlite3_busy_timeout(database, 10000);
