@@ -99,7 +99,7 @@ cmd_replay(int argc, char **argv)
         {"limit", 0, 0, G_OPTION_ARG_STRING, &given.limit,
          "the virtual time for --exec or --copy (default 60 s)", "TIME"},
         {"program", 0, 0, G_OPTION_ARG_FILENAME, &program,
-         "run this node program instead of the run's, such as a new build",
+         "run this step program instead of the run's, such as a new build",
          "FILE"},
         {"trace", 0, 0, G_OPTION_ARG_STRING_ARRAY, &traces,
          "write the trace into DIR; may be repeated",

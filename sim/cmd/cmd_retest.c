@@ -49,7 +49,7 @@ cmd_retest(int argc, char **argv)
          "set a key of each scenario, such as nodes.program; may be repeated",
          "path.to.key=VALUE"},
         {"program-of", 0, 0, G_OPTION_ARG_FILENAME, &request.today,
-         "run the node program and companion that this scenario names",
+         "run the step program and companion that this scenario names",
          "SCENARIO"},
         {"bug", 0, 0, G_OPTION_ARG_STRING_ARRAY, &request.options.bugs,
          "switch on a planted bug (the build needs --enable-bugs)", "NAME"},

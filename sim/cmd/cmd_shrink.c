@@ -60,7 +60,7 @@ cmd_shrink(int argc, char **argv)
          "run",
          "TIME"},
         {"program", 0, 0, G_OPTION_ARG_FILENAME, &program,
-         "run this node program instead of the run's, such as a new build",
+         "run this step program instead of the run's, such as a new build",
          "FILE"},
         {"loosely", 0, 0, G_OPTION_ARG_NONE, &loosely,
          "count every violation of the same check as the same failure, "

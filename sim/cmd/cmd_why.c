@@ -49,7 +49,7 @@ cmd_why(int argc, char **argv)
         {"jobs", 'j', 0, G_OPTION_ARG_STRING, &jobs,
          "number of parallel runs (default: one per core)", "N"},
         {"program", 0, 0, G_OPTION_ARG_FILENAME, &program,
-         "run this node program instead of the run's, such as a new build",
+         "run this step program instead of the run's, such as a new build",
          "FILE"},
         {"loosely", 0, 0, G_OPTION_ARG_NONE, &loosely,
          "count every violation of the same check as the same failure, "
@@ -67,8 +67,8 @@ cmd_why(int argc, char **argv)
     char *operands[1];
     int status;
 
-    if (!command_parse(&argc, &argv, "DIR", "seedbed why out/lease/2",
-                       entries, NULL, 1, 1, operands, &status)) {
+    if (!command_parse(&argc, &argv, "DIR", "seedbed why out/lease/2", entries,
+                       NULL, 1, 1, operands, &status)) {
         return status;
     }
     if (!command_option_number("why", "--jobs", jobs, 1, 1024, &job_count) ||

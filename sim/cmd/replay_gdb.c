@@ -40,7 +40,7 @@ replay_gdb_run(ReplayGdb *gdb, const RunOptions *options, RunResult *result,
     }
     if (gdb->attach != NULL) {
         g_set_error_literal(error, RUN_ERROR, 0,
-                            "--attach: found a node program, expected a Linux "
+                            "--attach: found a step program, expected a Linux "
                             "program; --gdb alone has breakpoints for it");
         return RUN_BAD_ARGUMENTS;
     }
@@ -131,7 +131,7 @@ start(const ReplayGdb *gdb, const LastStep *step, SimTime until, GError **error)
     if (scenario_command_of(scenario, step->node) != NULL) {
         g_set_error_literal(error, RUN_ERROR, 0,
                             "--gdb: found a node with a Linux program, "
-                            "expected a node program");
+                            "expected a step program");
         scenario_free(scenario);
         return NULL;
     }

@@ -131,7 +131,7 @@ on_stop(const RunOptions *options, World *world, const RunResult *result)
         return;
     }
     self->status = RUN_INTERNAL;
-    g_strlcpy(self->error, "a node program crashed while the command ran",
+    g_strlcpy(self->error, "a step program crashed while the command ran",
               sizeof self->error);
     if (!given->quiet) {
         say_moment(self, &visit);

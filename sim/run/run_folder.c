@@ -147,7 +147,7 @@ find_code(RunFolder *folder, const Scenario *scenario, const char *program,
         scenario->groups[chosen / STORED_CODE_KINDS].command.text != NULL) {
         g_set_error(error, RUN_FOLDER_ERROR, 0,
                     "--program: found nodes with a Linux program, expected a "
-                    "node program; to try a new build, run the scenario "
+                    "step program; to try a new build, run the scenario "
                     "with --plan %s",
                     folder->plan_path);
         return false;

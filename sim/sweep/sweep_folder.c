@@ -451,7 +451,7 @@ definitions(const SweepWork *work)
         {"scenario", "scenario", g_strdup(work->scenario_name)},
         {"scenario_hash", "scenario file, by its hash", hash_scenario(work)},
         {"files_hash",
-         "node program, library, input or .dist file, by their hash",
+         "step program, library, input or .dist file, by their hash",
          g_strdup_printf("%016" PRIx64, work->files_hash)},
         {"sets", "--set", masked},
         {"sets_hash", "secret in --set or --vary, by its hash",

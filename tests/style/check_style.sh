@@ -113,7 +113,7 @@ is_layered() {
             if (to[2] ~ /^nodes\/(host|live)\// && from[1] == "nodes" &&
                 FILENAME !~ /\/(host|live|mycelium|tools?)\// &&
                 FILENAME !~ /_process\.c$/) {
-                print FILENAME ":" FNR ": found " to[2] " in a node program"
+                print FILENAME ":" FNR ": found " to[2] " in a step program"
             }
         }'
 }

@@ -79,7 +79,7 @@ END
 done
 expect sim/test_cmd/last.h '' < <(echo "$spdx" && printf '#include "sim/%s/a.h"\n' cmd linux_run)
 expect sim/stray/x.h 'sim/stray/x.h:1: found a folder that sim/local.mk lacks' <<<"$spdx"
-expect nodes/z.h 'found nodes/host/ring.h in a node program' <<END
+expect nodes/z.h 'found nodes/host/ring.h in a step program' <<END
 $spdx
 #include "nodes/host/ring.h"
 END

@@ -508,7 +508,7 @@ append_children(GString *out)
 
     g_string_append(out, ".SH CHILD PROCESSES\n");
     append_text(out,
-                "If a node program starts a process, the simulator runs "
+                "If a step program starts a process, the simulator runs "
                 "nothing. It works out the duration, output and exit code that "
                 "the command would have on a live node. A child takes 1 ms to "
                 "start; after that only sleep takes time. Signals have their "

@@ -86,7 +86,7 @@ expect 0 "$seedbed" sbatch "$@" --resume
 echo >>my.so
 expect 254 env SLURM_ARRAY_TASK_ID=1 sh rebuilt/slurm/sweep.sbatch
 expect 2 sh rebuilt/slurm/merge.sbatch
-says '^  changed     rebuilt/parts/1: found a sweep with another node program'
+says '^  changed     rebuilt/parts/1: found a sweep with another step program'
 says_not 'resume'
 expect 0 eval "$(sed -n 's/^  start again //p' stdout)"
 for task in 1 2; do

@@ -41,7 +41,7 @@ expect 0 sweep --seeds 1..2
 expect 0 sweep --seeds 1..3 --resume
 echo 1600 >>in/times
 expect 254 sweep --seeds 1..4 --resume
-grep -q 'another node program, library, input' stderr || fail "$(cat stderr)"
+grep -q 'another step program, library, input' stderr || fail "$(cat stderr)"
 
 # Run folders do without the original.
 rm in/times

@@ -131,7 +131,7 @@ done
 # With another library, the sweep cannot go on.
 compile -O2 -shared -fPIC -o lib/libbeside.so beside.c
 expect 254 "$seedbed" sweep my.yaml --seeds 1..1000 -j 1 -o part --resume
-grep -q 'another node program, library' stderr || fail "resumed: $(cat stderr)"
+grep -q 'another step program, library' stderr || fail "resumed: $(cat stderr)"
 
 # One process would give both builds the library of the first.
 mkdir other

@@ -163,7 +163,7 @@ expect 0 "$seedbed" sweep own.yaml --seeds 1..3 --out own --resume
 says '^  reused      3 runs that were in the folder$'
 echo >>own.so
 expect 254 "$seedbed" sweep own.yaml --seeds 1..3 --out own --resume
-grep -q 'found a sweep with another node program' stderr ||
+grep -q 'found a sweep with another step program' stderr ||
     fail "a new program gets into old results: $(cat stderr)"
 
 # What cannot be read is neither gone on with nor replaced unasked.
