@@ -498,7 +498,7 @@ append_children(GString *out)
                               "and -gt compare integers."},
         {"sh -c SCRIPT",
          "The commands above and below, joined by ;, &&, || or new lines. "
-         "Words may have single and double quotes, $NAME and ${NAME}. The node "
+         "Words may have single and double quotes, $NAME and ${NAME}. The step "
          "program must have set the variable; it cannot set PATH. >&2 sends "
          "output to stderr."},
         {"exit [N]", "Only in a script. N is 0 to 255."},
