@@ -259,7 +259,7 @@ typedef struct Scenario {
     /* Of `question`. Every run judges the limits, which never fail it. */
     ScenarioLines limits;
     char *want;             /* or NULL */
-    uint64_t share_ppb;     /* 0: all seeds */
+    uint64_t share_ppb;     /* 0: the default */
     unsigned confirm_seeds; /* 0: the default */
     /* See shared_start.h. */
     char *shared_start;   /* as written, or NULL */

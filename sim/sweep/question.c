@@ -11,11 +11,13 @@
 #include "sim/sweep/sweep_vary.h"
 #include "sim/util/statistics.h"
 
-/* If none of 60 seeds misses, fewer than 5 % of all seeds do, with 95 %
- * confidence. */
-#define CONFIRM_SEEDS 60u
-/* With a share, a value at the boundary misses in 20 of the seeds. With fewer
- * seeds, only values far from the boundary could be confirmed. */
+/* Either no miss in 80 seeds, or up to 3 in twice as many, shows a share of
+ * 95 %. A value with a lower share passes one of the two in under 5 % of the
+ * searches. */
+#define SHARE         0.95
+#define CONFIRM_SEEDS 80u
+/* With a given share, a value at the boundary misses in 20 of the seeds. With
+ * fewer seeds, only values far from the boundary could be confirmed. */
 #define SHARE_MISSES     20
 #define SEARCH_SEEDS_MIN 8u
 
@@ -165,19 +167,21 @@ read_want(Question *question, ScenarioReader *reader, const YamlNode *node)
 static bool
 read_seeds(Question *question, ScenarioReader *reader, const YamlNode *node)
 {
-    uint64_t ppb = question->keys->share_ppb ?: 1000000000;
+    bool given = question->keys->share_ppb != 0;
+    double share = given ? (double)question->keys->share_ppb / 1e9 : SHARE;
     unsigned seeds = question->keys->confirm_seeds;
 
-    question->share = (double)ppb / 1e9;
     if (seeds == 0) {
-        double enough = ppb < 1000000000 ? SHARE_MISSES / (1 - question->share)
-                                         : CONFIRM_SEEDS;
+        double enough = given && share < 1 ? SHARE_MISSES / (1 - share) : 0;
 
         seeds = (unsigned)CLAMP(rint(enough), CONFIRM_SEEDS, 100000);
     }
+    question->share = share;
+    question->share_given = given;
     question->confirm_seeds = seeds;
+    question->confirm_seeds_max = given ? seeds : 2 * seeds;
     question->search_seeds = MAX(seeds / 3, SEARCH_SEEDS_MIN);
-    return question->share == 1 ||
+    return !given || share == 1 ||
            statistics_share(seeds, seeds, STATISTICS_Z95_ONE_SIDE).low >=
                question->share ||
            scenario_read_refuse(reader, scenario_read_find(node, "share"),

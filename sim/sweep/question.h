@@ -34,9 +34,11 @@ struct Question {
     int sign;          /* 1: the highest is wanted; -1: the lowest; 0: any */
     const char *goal;  /* the metric of `want`; NULL: the varied key */
     unsigned limit_count;
-    double share; /* of the seeds, in which the limits must hold */
+    double share;     /* of the seeds, in which the limits must hold */
+    bool share_given; /* if not, a limit of 0 must hold in every seed */
     unsigned search_seeds, confirm_seeds;
-    bool builds; /* the choice is between two builds */
+    unsigned confirm_seeds_max; /* for a value that misses in a few of them */
+    bool builds;                /* the choice is between two builds */
     /* Of SweepVariant: all combinations, in which `each` changes fastest. */
     GArray *variants;
 };

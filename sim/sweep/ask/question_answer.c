@@ -214,6 +214,10 @@ read_measure(QuestionAnswer *answer, const SweepTable *table, unsigned number,
     measure->unit = timed ? CRITERION_DURATION : criterion->unit;
     measure->bound = (double)(timed ? criterion->within : criterion->bound);
     measure->at_least = criterion->at_least && !timed;
+    measure->share = question->share;
+    if (!question->share_given && measure->bound == 0) {
+        measure->share = 1;
+    }
     /* The criterion messages-per-operation is in thousandths, but its metric is
      * not. */
     if (goal && measure->unit == CRITERION_DECIMAL) {
@@ -278,6 +282,20 @@ read_values(QuestionAnswer *answer, const SweepTable *table,
     return true;
 }
 
+QuestionReading
+question_answer_reading(const QuestionPoint *point, unsigned seed,
+                        unsigned measure)
+{
+    const QuestionRun *runs = (const void *)point->runs->data;
+    unsigned end = point->first_new + point->answer->question->confirm_seeds;
+
+    if (seed >= point->runs->len || !runs[seed].used ||
+        (measure >= QUESTION_GOAL && point->first_new > 0 && seed >= end)) {
+        return (QuestionReading){.value = NAN};
+    }
+    return runs[seed].readings[measure];
+}
+
 QuestionTally
 question_answer_tally(const QuestionPoint *point, unsigned from, unsigned limit)
 {
@@ -287,7 +305,7 @@ question_answer_tally(const QuestionPoint *point, unsigned from, unsigned limit)
     for (unsigned seed = from; seed < point->runs->len; seed++) {
         const QuestionRun *run = &g_array_index(point->runs, QuestionRun, seed);
         bool any = limit == QUESTION_ANY;
-        bool missed = false, beyond = false;
+        bool missed = false, beyond = false, barred = run->failure != NULL;
         bool judged = any || run->readings[limit].judged;
 
         if (!run->used) {
@@ -296,9 +314,11 @@ question_answer_tally(const QuestionPoint *point, unsigned from, unsigned limit)
         for (unsigned i = 0; i < point->answer->question->limit_count; i++) {
             const QuestionReading *reading = &run->readings[i];
 
-            missed |= (any || i == limit) && reading->missed;
-            beyond |= (any || i == limit) && reading->missed &&
-                      reading->reason == NULL;
+            if ((any || i == limit) && reading->missed) {
+                missed = true;
+                beyond |= reading->reason == NULL;
+                barred |= point->answer->measures[i].share == 1;
+            }
             judged &= !any || reading->judged;
         }
         tally.runs++;
@@ -309,6 +329,7 @@ question_answer_tally(const QuestionPoint *point, unsigned from, unsigned limit)
         tally.missed += missed;
         tally.failed += run->failure != NULL;
         tally.unknown += run->unknown;
+        tally.barred += barred;
     }
     return tally;
 }
@@ -323,15 +344,14 @@ question_answer_figures(const QuestionPoint *point, unsigned from,
     double sum = 0, share = point->answer->question->share;
 
     for (unsigned seed = from; seed < point->runs->len; seed++) {
-        const QuestionRun *run = &g_array_index(point->runs, QuestionRun, seed);
-        const QuestionReading *reading = &run->readings[measure];
+        QuestionReading reading = question_answer_reading(point, seed, measure);
 
-        if (run->used && !isnan(reading->value)) {
-            values[figures.count++] = reading->value;
-            sum += reading->value;
-            figures.never += isinf(reading->value) != 0;
-            figures.above_zero += reading->value > 0;
-            figures.at_least |= reading->at_least;
+        if (!isnan(reading.value)) {
+            values[figures.count++] = reading.value;
+            sum += reading.value;
+            figures.never += isinf(reading.value) != 0;
+            figures.above_zero += reading.value > 0;
+            figures.at_least |= reading.at_least;
         }
     }
     figures.mean = figures.count > 0 ? sum / figures.count : (double)NAN;
@@ -343,7 +363,7 @@ question_answer_figures(const QuestionPoint *point, unsigned from,
         figures.most = values[figures.count - 1];
         figures.quantile = figures.median;
     }
-    if (figures.count > 0 && share < 1) {
+    if (figures.count > 0 && point->answer->question->share_given) {
         unsigned kept = (unsigned)ceil(share * figures.count - 1e-9);
 
         figures.quantile = values[point->answer->measures[measure].at_least
@@ -370,13 +390,11 @@ question_answer_change(const QuestionPoint *before, const QuestionPoint *after,
     double mean = 0, whole = 0;
 
     for (unsigned seed = from; seed < end; seed++) {
-        const QuestionRun *one =
-            &g_array_index(before->runs, QuestionRun, seed);
-        const QuestionRun *two = &g_array_index(after->runs, QuestionRun, seed);
-        double a = one->readings[measure].value;
-        double b = two->readings[measure].value;
+        QuestionReading one = question_answer_reading(before, seed, measure);
+        QuestionReading two = question_answer_reading(after, seed, measure);
+        double a = one.value, b = two.value;
 
-        if (!one->used || !two->used || isnan(a) || isnan(b)) {
+        if (isnan(a) || isnan(b)) {
             continue;
         }
         pairs++;
@@ -386,8 +404,8 @@ question_answer_change(const QuestionPoint *before, const QuestionPoint *after,
             differences[change.seeds++] = b - a;
             change.before += a;
             change.after += b;
-            change.at_least_before |= one->readings[measure].at_least;
-            change.at_least_after |= two->readings[measure].at_least;
+            change.at_least_before |= one.at_least;
+            change.at_least_after |= two.at_least;
         }
     }
     if (change.seeds > 0) {
@@ -469,6 +487,29 @@ add_cost(QuestionCase *one, const SweepTableMetric *metric, CriterionUnit unit)
     }
 }
 
+static bool
+count_pile_ups(QuestionAnswer *answer, const SweepTable *table, GError **error)
+{
+    SweepTableMetric metric = {0};
+    bool good = true;
+
+    /* The metric is missing if no run has it. */
+    if (sweep_table_metric(table, "waits_grew", &metric, NULL)) {
+        good = read_values(answer, table, &metric, QUESTION_COST, error);
+        for (QuestionCase *one = answer->cases;
+             one < answer->cases + answer->case_count; one++) {
+            if (one->outcome == QUESTION_FOUND) {
+                one->piled_up =
+                    question_answer_figures(one->best, one->best->first_new,
+                                            QUESTION_COST)
+                        .above_zero;
+            }
+        }
+    }
+    sweep_table_metric_clear(&metric);
+    return good;
+}
+
 bool
 question_answer_costs(QuestionAnswer *answer, const SweepTable *table,
                       GError **error)
@@ -507,7 +548,7 @@ question_answer_costs(QuestionAnswer *answer, const SweepTable *table,
             }
         }
     }
-    return choices != NULL;
+    return choices != NULL && count_pile_ups(answer, table, error);
 }
 
 void

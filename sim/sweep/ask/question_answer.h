@@ -23,6 +23,7 @@ typedef struct QuestionMeasure {
     CriterionUnit unit;
     double bound;   /* a limit's value, or its time after an event */
     bool at_least;  /* values below the bound miss the limit */
+    double share;   /* of the seeds, in which a limit must hold */
     bool yes_or_no; /* the title is about seeds, such as those with an outage */
     bool rare;      /* the share of the seeds says more than their values */
 } QuestionMeasure;
@@ -65,6 +66,7 @@ typedef struct QuestionTally {
     unsigned crossed; /* runs that miss a limit */
     unsigned open;    /* those of them that have no value beyond a limit */
     unsigned failed, unknown;
+    unsigned barred; /* runs that fail, or miss a limit that must always hold */
     unsigned missed; /* `crossed`; for QUESTION_ANY, any of these three */
 } QuestionTally;
 
@@ -115,12 +117,9 @@ typedef struct QuestionCase {
     QuestionOutcome outcome;
     QuestionPoint *best;     /* the answer, or the closest one; may be NULL */
     QuestionPoint *baseline; /* for the costs of `best`; or NULL */
-    QuestionPoint *second; /* the second best of a list by a metric; or NULL */
-    /* A bolder value than `best` that hardly misses, or NULL. If no value
- * keeps the limits, it can only be `best`. */
-    QuestionPoint *near;
-    unsigned unmeasured; /* the measure of QUESTION_UNMEASURED */
-    GArray *costs;       /* of QuestionCost */
+    unsigned unmeasured;     /* the measure of QUESTION_UNMEASURED */
+    unsigned piled_up;       /* new seeds of `best` in which work piles up */
+    GArray *costs;           /* of QuestionCost */
 } QuestionCase;
 
 typedef struct QuestionAnswer {
@@ -149,6 +148,11 @@ bool question_answer_costs(QuestionAnswer *answer, const SweepTable *table,
 
 /* Returns a run of @point, which is not `there` if it is missing. */
 QuestionRun *question_answer_run(QuestionPoint *point, unsigned seed);
+/* Returns the reading of a run of @point, with the value NAN if it does not
+ * count. Metrics are compared in equally many new seeds, even if the limits of
+ * a point have needed more. */
+QuestionReading question_answer_reading(const QuestionPoint *point,
+                                        unsigned seed, unsigned measure);
 /* These look at the used runs of @point from the seed @from on. @limit is the
  * number of one, or QUESTION_ANY. */
 QuestionTally question_answer_tally(const QuestionPoint *point, unsigned from,

@@ -64,19 +64,15 @@ question_panels_marks(const Panels *panels, const Panel *panel,
         }
     }
     for (unsigned seed = from; seed < point->runs->len; seed++) {
-        const QuestionRun *run = &g_array_index(point->runs, QuestionRun, seed);
-        QuestionReading dot = run->readings[panel->measure];
+        QuestionReading dot =
+            question_answer_reading(point, seed, panel->measure);
 
         if (panel->kind == PANEL_CHANGE) {
-            const QuestionRun *was = (const void *)base->runs->data;
-            bool paired = seed < base->runs->len && was[seed].used;
-
             dot.value -=
-                paired ? was[seed].readings[QUESTION_GOAL].value : (double)NAN;
+                question_answer_reading(base, seed, QUESTION_GOAL).value;
             dot.value = isfinite(dot.value) ? dot.value : (double)NAN;
         }
-        if (run->used && !isnan(dot.value) &&
-            (marks.dots->len < DOTS_MAX || dot.missed)) {
+        if (!isnan(dot.value) && (marks.dots->len < DOTS_MAX || dot.missed)) {
             g_array_append_val(marks.dots, dot);
         }
     }
@@ -159,9 +155,8 @@ add_panel(Panels *panels, PanelKind kind, unsigned number, bool always)
 
     if (bounded != QUESTION_GOAL) {
         panel.at_least = kind == PANEL_VALUES && limit->at_least;
-        panel.limit = kind == PANEL_SHARE
-                          ? rint(1e9 * (1 - panels->answer->question->share))
-                          : limit->bound;
+        panel.limit =
+            kind == PANEL_SHARE ? rint(1e9 * (1 - limit->share)) : limit->bound;
     }
     if ((fit_scale(panels, &panel) || always) &&
         panels->count < G_N_ELEMENTS(panels->all)) {

@@ -28,7 +28,7 @@ typedef struct Picture {
     unsigned choice_lines; /* of labels above the panels */
     double top, bottom;    /* of the panels */
     /* The picture has such a mark. */
-    bool at_least, dashes, band, closest, failed, unknown, intervals;
+    bool at_least, dashes, band, failed, unknown, intervals;
 } Picture;
 
 static double
@@ -413,34 +413,25 @@ draw_choice(Picture *picture, const Panel *panel, unsigned number,
     const QuestionPoint *first = NULL, *last = NULL;
     double half = 0.4 / answer->value_count / answer->case_count, from, to,
            middle;
-    unsigned alone =
-        one->outcome == QUESTION_FOUND ? CANVAS_GREEN : CANVAS_GREY;
-    unsigned colour = answer->case_count > 1 ? colours[number] : alone;
-
-    g_autofree char *text = NULL;
+    unsigned colour = answer->case_count > 1 ? colours[number] : CANVAS_GREEN;
+    const char *text;
 
     for (unsigned i = 0; i < answer->value_count; i++) {
         const QuestionPoint *point = &one->points[i];
         double at = along_values(picture, i, number);
 
-        if (!point->chosen &&
-            (point != one->best || one->outcome != QUESTION_NONE)) {
+        if (!point->chosen) {
             continue;
         }
         if (picture->panels.rows) {
-            draw(picture, panel, CANVAS_BOX, 0xD8000000 | alone,
+            draw(picture, panel, CANVAS_BOX, 0xD8000000 | CANVAS_GREEN,
                  AT(at - half, 0), AT(at + half, 1));
-            picture->closest |= !point->chosen;
         }
         first = first ?: point;
         last = point;
     }
     if (picture->panels.rows || first == NULL) {
         return;
-    }
-    if (one->near != NULL && first == last && answer->case_count == 1) {
-        first = MIN(first, one->near);
-        last = MAX(last, one->near);
     }
     picture->band |= first != last;
     from = along_values(picture, first->index, 0);
@@ -449,8 +440,7 @@ draw_choice(Picture *picture, const Panel *panel, unsigned number,
     draw(picture, panel, CANVAS_BOX, 0xD8000000 | colour, AT(from - 0.008, 0),
          AT(to + 0.008, 1));
     draw(picture, panel, CANVAS_THIN, colour, AT(middle, 0), AT(middle, 1));
-    text = g_strconcat(one->best->chosen ? "" : "closest: ", one->best->label,
-                       NULL);
+    text = one->best->label;
     half = canvas_width(CANVAS_BOLD, text) / 2;
     middle = MAX(x_of(picture, panel, middle, 0), panel->left + half);
     for (unsigned line = 0; line < answer->case_count; line++) {
@@ -551,6 +541,13 @@ write_head(const Picture *picture)
                          asked->text);
     }
     y = write_undrawn(picture, y);
+    for (unsigned i = 0; i < answer->case_count; i++) {
+        g_autofree char *pile_up =
+            question_words_pile_up(answer, &answer->cases[i]);
+
+        y = write_folded(picture, CANVAS_PLAIN, CANVAS_GREY, x, y, width,
+                         pile_up ?: "");
+    }
     for (unsigned i = 0; answer->case_count > 1 && i < answer->case_count;
          i++) {
         g_autofree char *name = question_words_case(answer, &answer->cases[i]);
@@ -605,18 +602,40 @@ write_rows(const Picture *picture, bool write)
     return width;
 }
 
+/* Returns the length of all runs, or NULL if it is not fixed. */
+static const char *
+duration_of(const Question *question)
+{
+    const YamlNode *root = yaml_tree_root(question->keys->tree);
+    const YamlNode *duration = scenario_read_given(root, "duration");
+
+    for (unsigned i = 0; i < question->variants->len; i++) {
+        char **set = g_array_index(question->variants, SweepVariant, i).sets;
+
+        for (; *set != NULL; set++) {
+            duration = g_str_has_prefix(*set, "duration=") ? NULL : duration;
+        }
+    }
+    return duration != NULL && scenario_read_given(root, "end_when") == NULL
+               ? duration->text
+               : NULL;
+}
+
 /* Explains the marks that the picture has. */
 static void
 write_caption(const Picture *picture)
 {
     const QuestionAnswer *answer = picture->answer;
     g_autoptr(GString) text = g_string_new(NULL);
+    const char *duration = duration_of(answer->question);
     unsigned least = G_MAXUINT, most = 0;
-    bool means = false, limits = false;
+    bool means = false, limits = false, allows = false;
     double width = CANVAS_WIDTH - 2 * MARGIN;
 
     for (const Panel *panel = picture->panels.all;
          panel < picture->panels.all + picture->panels.count; panel++) {
+        allows |= panel->measure != QUESTION_GOAL &&
+                  answer->measures[panel->measure].share < 1;
         means |= panel->kind == PANEL_VALUES && panel->measure == QUESTION_GOAL;
         limits |=
             panel->kind == PANEL_VALUES && panel->measure != QUESTION_GOAL;
@@ -637,13 +656,19 @@ write_caption(const Picture *picture)
     if (least < most) {
         g_string_append_printf(text, "%u to ", least);
     }
-    g_string_append_printf(text, "%u seeds for each value.", most);
+    g_string_append_printf(text, "%u seeds for each value%s%s.", most,
+                           duration != NULL ? ", in runs of " : "",
+                           duration ?: "");
+    if (allows) {
+        g_string_append_printf(text, " Limits must hold in %g %% of them.",
+                               100 * answer->question->share);
+    }
     if (means || limits) {
         g_string_append_printf(
             text, " Small dots are seeds; %s %s%s",
             picture->panels.rows ? "large ones are" : "lines join",
             means ? "means" : "", means && limits ? " (left) and " : "");
-        if (limits && answer->question->share < 1) {
+        if (limits && answer->question->share_given) {
             g_string_append_printf(text, "the values that %g %% of them keep",
                                    100 * answer->question->share);
         } else if (limits) {
@@ -658,9 +683,7 @@ write_caption(const Picture *picture)
                                               : " △ is only a lower bound.");
     }
     g_string_append(
-        text, picture->band ? " The band spans values that come close." : "");
-    g_string_append(text,
-                    picture->closest ? " The grey row comes closest." : "");
+        text, picture->band ? " The band spans values that are as good." : "");
     g_string_append(text, picture->failed ? " Red ×: violated." : "");
     g_string_append(text,
                     picture->unknown ? " Grey ×: runs without a verdict." : "");

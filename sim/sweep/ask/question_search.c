@@ -12,10 +12,6 @@
 #define CONFIRM_PARTS 3u
 /* Beside an equal value, the search leaves gaps of this share of the range. */
 #define PLATEAU_PARTS 12
-/* A confirmed value may itself miss in this share of the seeds. */
-#define RARE_MISSES 0.05
-/* A value so close to the answer would be no other decision. */
-#define SMALL_STEP 0.11
 
 typedef struct Search {
     const QuestionAnswer *answer;
@@ -39,7 +35,6 @@ static bool split_gaps(Search *search, QuestionPoint *best);
 static bool split_plateau_ends(Search *search, QuestionPoint *best);
 static QuestionPoint *baseline_of(const Search *search, QuestionPoint *best);
 static bool confirm(Search *search, QuestionPoint *best);
-static void qualify(Search *search);
 
 bool
 question_search_more(const SweepOptions *options, GArray *wanted,
@@ -75,13 +70,9 @@ question_search(QuestionAnswer *answer, GArray *wanted)
         }
         while (!search.waits && step(&search)) {
         }
-        if (!search.waits) {
-            qualify(&search);
-        }
         if (search.waits) {
             search.found->outcome = QUESTION_UNFINISHED;
             search.found->best = search.found->baseline = NULL;
-            search.found->near = NULL;
         }
     }
 }
@@ -115,8 +106,8 @@ probe(Search *search, QuestionPoint *point, bool all)
 {
     const Question *question = search->question;
     unsigned most = question->search_seeds;
-    /* A few seeds tell too little about a share, or about a mean. */
-    bool hurries = question->goal == NULL && question->share == 1;
+    /* A few seeds tell too little about a given share, or about a mean. */
+    bool hurries = question->goal == NULL && !question->share_given;
 
     if (question_answer_run(point, most - 1)->used) {
         return false;
@@ -125,16 +116,17 @@ probe(Search *search, QuestionPoint *point, bool all)
          use(search, point, 0, seeds); seeds = MIN(3 * seeds, most)) {
         QuestionTally tally = question_answer_tally(point, 0, QUESTION_ANY);
         unsigned held = tally.judged - tally.missed;
+        /* New seeds decide on a value that may have the share. */
         double share =
-            seeds < most
-                ? statistics_share(held, tally.judged, STATISTICS_Z95).high
-                : (double)held / MAX(tally.judged, 1);
+            statistics_share(held, tally.judged, STATISTICS_Z95).high;
 
         point->rejected =
-            tally.failed > 0 || share < question->share - 1e-9 ||
+            tally.barred > 0 || share < question->share - 1e-9 ||
+            (seeds == most && tally.judged == 0) ||
             (seeds == most && question->goal != NULL &&
              question_answer_figures(point, 0, QUESTION_GOAL).count == 0);
-        if (seeds == most || point->rejected || (hurries && held > 0)) {
+        if (seeds == most || point->rejected ||
+            (hurries && held > 0 && tally.missed == 0)) {
             break;
         }
     }
@@ -198,7 +190,7 @@ lacks_verdicts(const Search *search)
         QuestionTally tally =
             question_answer_tally(&search->points[i], 0, QUESTION_ANY);
 
-        if (tally.unknown > 0 && tally.failed == 0 &&
+        if (tally.unknown > 0 && tally.barred == 0 &&
             tally.crossed <= (1 - search->question->share) * tally.runs) {
             return true;
         }
@@ -331,41 +323,28 @@ choose(const Search *search, const QuestionPoint *but)
     return best;
 }
 
-/* Returns how far the medians of @point lie beyond the limits. */
-static double
-excess_of(const Search *search, const QuestionPoint *point)
-{
-    double excess = 0;
-
-    for (unsigned i = 0; i < search->question->limit_count; i++) {
-        const QuestionMeasure *limit = &search->answer->measures[i];
-        double median = question_answer_figures(point, 0, i).median;
-        double over = (median - limit->bound) / (median + limit->bound + 1);
-
-        over = limit->at_least ? -over : over;
-        excess += isnan(over) ? 1 : over;
-    }
-    return excess;
-}
-
 /* Returns how far @point is from keeping the limits: the shares of the seeds
  * that miss each of them. If those are equal, the medians decide. */
 static double
 distance_of(const Search *search, const QuestionPoint *point)
 {
     QuestionTally tally = question_answer_tally(point, 0, QUESTION_ANY);
-    double shares = 0;
+    double distance = (double)(tally.failed + tally.unknown) / tally.runs;
 
     for (unsigned i = 0; i < search->question->limit_count; i++) {
+        const QuestionMeasure *limit = &search->answer->measures[i];
         QuestionTally own = question_answer_tally(point, 0, i);
+        double median = question_answer_figures(point, 0, i).median;
+        double over = (median - limit->bound) / (median + limit->bound + 1);
 
-        shares += (double)own.missed / MAX(own.judged, 1);
+        over = limit->at_least ? -over : over;
+        distance += (double)own.missed / MAX(own.judged, 1);
+        distance += (isnan(over) ? 1 : over) / 1e6;
     }
     if (tally.failed > 0 || tally.judged == 0) {
-        shares += CRITERIA_LIMITS_MAX + 1;
+        distance += CRITERIA_LIMITS_MAX + 1;
     }
-    return shares + (double)(tally.failed + tally.unknown) / tally.runs +
-           excess_of(search, point) / 1e6;
+    return distance;
 }
 
 static QuestionPoint *
@@ -500,28 +479,32 @@ is_rival(const Search *search, QuestionPoint *best, const QuestionPoint *point)
     return rival != NULL && point == rival && rival->eligible;
 }
 
-/* Runs the new seeds of @point. With @stops, only until it is rejected. */
+/* Runs the new seeds of @point, until they show its share or cannot show it any
+ * more. With @all, a rejected value gets as many as a confirmed one. */
 static void
-run_new_seeds(Search *search, QuestionPoint *point, bool stops)
+run_new_seeds(Search *search, QuestionPoint *point, bool all)
 {
     const Question *question = search->question;
-    unsigned seeds = question->confirm_seeds, from = search->first_new;
+    unsigned least = question->confirm_seeds, from = search->first_new;
+    unsigned most = question->confirm_seeds_max;
+    unsigned misses_max = question_misses_max(question, most);
 
-    for (unsigned part = stops ? 1 : CONFIRM_PARTS; part <= CONFIRM_PARTS;
-         part++) {
-        bool last = part == CONFIRM_PARTS;
+    for (unsigned part = all ? CONFIRM_PARTS : 1;; part++) {
+        unsigned seeds = least * part / CONFIRM_PARTS;
         QuestionTally tally;
+        bool shown;
 
-        if (!use(search, point, from, from + seeds * part / CONFIRM_PARTS)) {
+        g_assert(seeds <= most);
+        if (!use(search, point, from, from + seeds)) {
             return;
         }
         tally = question_answer_tally(point, from, QUESTION_ANY);
-        point->rejected |=
-            tally.failed > 0 || (last && tally.judged == 0) ||
-            tally.missed >
-                question_misses_max(question, last ? tally.judged : seeds);
-        point->first_new = last ? from : 0;
-        if (point->rejected) {
+        shown = part % CONFIRM_PARTS == 0 && tally.judged > 0 &&
+                tally.missed <= question_misses_max(question, tally.judged);
+        point->rejected |= tally.barred > 0 || tally.missed > misses_max ||
+                           (seeds == most && !shown);
+        point->first_new = seeds >= least ? from : 0;
+        if (point->rejected || shown) {
             return;
         }
     }
@@ -536,10 +519,10 @@ confirm(Search *search, QuestionPoint *best)
     bool changed = false;
 
     if (search->confirming != NULL && search->confirming != best) {
-        search->first_new += question->confirm_seeds;
+        search->first_new += question->confirm_seeds_max;
     }
     search->confirming = best;
-    run_new_seeds(search, best, true);
+    run_new_seeds(search, best, false);
     if (search->waits || best->rejected) {
         return true;
     }
@@ -548,7 +531,7 @@ confirm(Search *search, QuestionPoint *best)
 
         if (point != best && is_rival(search, best, point)) {
             g_ptr_array_add(rivals, point);
-            run_new_seeds(search, point, false);
+            run_new_seeds(search, point, true);
         }
     }
     for (unsigned i = 0; !search->waits && i < rivals->len; i++) {
@@ -572,172 +555,4 @@ confirm(Search *search, QuestionPoint *best)
     }
     best->chosen = true;
     return changed;
-}
-
-static bool
-hardly_misses(const Search *search, const QuestionPoint *point)
-{
-    const Question *question = search->question;
-    QuestionTally tally = question_answer_tally(point, 0, QUESTION_ANY);
-    double share = question->share < 1 ? 1 - question->share : RARE_MISSES;
-
-    return tally.judged >= question->search_seeds && tally.failed == 0 &&
-           tally.missed == tally.crossed &&
-           tally.missed < share * tally.judged - 1e-9;
-}
-
-/* Returns true unless @point clearly misses in more than this @share. */
-static bool
-may_keep(const QuestionPoint *point, double share)
-{
-    QuestionTally tally = question_answer_tally(point, 0, QUESTION_ANY);
-
-    return tally.judged > 0 && tally.failed + tally.unknown == 0 &&
-           statistics_share(tally.missed, tally.judged, STATISTICS_Z95).low <=
-               share;
-}
-
-/* Gives @point the latest new seeds, as long as it may keep @share. */
-static void
-look_closer(Search *search, QuestionPoint *point, double share)
-{
-    const Question *question = search->question;
-
-    for (unsigned part = 0; part <= CONFIRM_PARTS && may_keep(point, share);
-         part++) {
-        if (!use(search, point, 0, question->search_seeds) ||
-            !use(search, point, search->first_new,
-                 search->first_new +
-                     question->confirm_seeds * part / CONFIRM_PARTS)) {
-            return;
-        }
-    }
-}
-
-/* Returns true if @point would be a better answer than @best. */
-static bool
-is_bolder(const Search *search, const QuestionPoint *point,
-          const QuestionPoint *best)
-{
-    const Question *question = search->question;
-    double gap = fabs(point->value->number - best->value->number);
-
-    if (question->vary.is_range && question->share == 1 &&
-        gap <= SMALL_STEP * fabs(best->value->number)) {
-        return false;
-    }
-    if (question->goal != NULL) {
-        return point->rejected &&
-               searched_change(search, best, point).direction == question->sign;
-    }
-    return question->sign == 0 ? point->rejected
-                               : (point - best) * question->sign > 0;
-}
-
-/* Seeds cannot tell a share from one that is close to it, or rare misses from
- * none. Returns the boldest value that has lost only by that, or NULL. */
-static QuestionPoint *
-find_near(Search *search)
-{
-    const Question *question = search->question;
-    double share = question->share < 1 ? 1 - question->share : RARE_MISSES;
-    bool ordered = question->vary.is_scale ||
-                   (question->goal == NULL && question->sign != 0);
-    QuestionPoint *best = search->found->best;
-
-    for (int side = 1; side >= -1; side -= 2) {
-        QuestionPoint *far = best, *next;
-
-        while ((next = beside(search, far, side)) != NULL &&
-               (!ordered || may_keep(next, share))) {
-            far = next;
-        }
-        for (; far != best && !search->waits;
-             far = beside(search, far, -side)) {
-            if (!is_bolder(search, far, best)) {
-                continue;
-            }
-            if (question->share == 1) {
-                look_closer(search, far, share);
-            }
-            if (hardly_misses(search, far)) {
-                return far;
-            }
-        }
-    }
-    return NULL;
-}
-
-/* If the closest value keeps the limits in most seeds, a few seeds cannot rank
- * it. So its rivals get more, and the medians decide between equal ones. */
-static QuestionPoint *
-find_closest(Search *search)
-{
-    QuestionPoint *best = search->found->best;
-    QuestionTally least = question_answer_tally(best, 0, QUESTION_ANY);
-    double share =
-        statistics_share(least.missed, least.judged, STATISTICS_Z95).high;
-
-    if (2 * least.missed >= least.judged || !may_keep(best, 1) ||
-        search->question->share < 1) {
-        return best;
-    }
-    for (int i = 0; i < search->count; i++) {
-        look_closer(search, &search->points[i], share);
-    }
-    best = closest(search);
-    least = question_answer_tally(best, 0, QUESTION_ANY);
-    for (int i = 0; i < search->count; i++) {
-        QuestionPoint *point = &search->points[i];
-        QuestionTally tally = question_answer_tally(point, 0, QUESTION_ANY);
-
-        if (may_keep(point, 1) && point->rejected && tally.runs >= least.runs &&
-            statistics_fewer(least.missed, least.judged, tally.missed,
-                             tally.judged) > 0.1 &&
-            excess_of(search, point) < excess_of(search, best)) {
-            best = point;
-        }
-    }
-    return best;
-}
-
-/* Returns the second best value in the new seeds, or NULL. */
-static QuestionPoint *
-find_second(const Search *search)
-{
-    QuestionPoint *second = NULL;
-    double most = -INFINITY;
-
-    for (int i = 0; i < search->count; i++) {
-        QuestionPoint *point = &search->points[i];
-        double mean =
-            search->question->sign *
-            question_answer_figures(point, point->first_new, QUESTION_GOAL)
-                .mean;
-
-        if (point != search->found->best && !point->rejected &&
-            (second == NULL || mean > most)) {
-            second = point;
-            most = mean;
-        }
-    }
-    return second;
-}
-
-/* Qualifies the outcome of a search that has ended. */
-static void
-qualify(Search *search)
-{
-    QuestionCase *found = search->found;
-
-    if (found->outcome == QUESTION_FOUND) {
-        found->near = find_near(search);
-        if (search->question->goal != NULL &&
-            !search->question->vary.is_range) {
-            found->second = find_second(search);
-        }
-    } else if (found->outcome == QUESTION_NONE) {
-        found->best = find_closest(search);
-        found->near = hardly_misses(search, found->best) ? found->best : NULL;
-    }
 }

@@ -132,38 +132,51 @@ say_limits(GString *out, const QuestionAnswer *answer)
     }
 }
 
-/* Appends " in all 60 new seeds", for the weakest of the confirmed values in
- * @count cases from @first on. */
+/* Appends the limits after @verb, and the share that the user has given. */
+static void
+say_demand(GString *out, const QuestionAnswer *answer, const char *verb)
+{
+    const Question *question = answer->question;
+
+    if (question->limit_count > 0) {
+        g_string_append(out, verb);
+        say_limits(out, answer);
+        if (question->share_given) {
+            SAY(out, " in %g %% of the seeds", 100 * question->share);
+        }
+    }
+}
+
+/* Appends "all 80 new seeds", for the weakest of the confirmed values in @count
+ * cases from @first on. */
 static void
 say_seeds(GString *out, const QuestionAnswer *answer, const QuestionCase *first,
           unsigned count)
 {
-    const Question *question = answer->question;
-    unsigned judged = question->confirm_seeds, held = judged, values = 0;
+    QuestionTally weakest = {.judged = G_MAXUINT};
+    unsigned values = 0;
 
-    for (const QuestionCase *one = first; one < first + count; one++) {
-        for (const QuestionPoint *point = one->points;
-             point < one->points + answer->value_count; point++) {
-            QuestionTally tally =
-                question_answer_tally(point, point->first_new, QUESTION_ANY);
+    for (const QuestionPoint *point = first->points;
+         point < first->points + (size_t)count * answer->value_count; point++) {
+        QuestionTally tally =
+            question_answer_tally(point, point->first_new, QUESTION_ANY);
 
-            values += point->chosen;
-            if (point->chosen && tally.judged - tally.missed < held) {
-                held = tally.judged - tally.missed;
-                judged = tally.judged;
-            }
+        values += point->chosen;
+        if (point->chosen && (tally.missed > weakest.missed ||
+                              (tally.missed == weakest.missed &&
+                               tally.judged < weakest.judged))) {
+            weakest = tally;
         }
     }
-    if (question->limit_count == 0) {
-        SAY(out, " in %u new seeds", judged);
-    } else if (question->share < 1) {
-        SAY(out, " in at least %g %% of the seeds (%u%s of %u new ones)",
-            100 * question->share, held,
-            values > 1 && held < judged ? " or more" : "", judged);
-    } else {
-        SAY(out, " in all %u new seeds%s", judged,
-            judged < question->confirm_seeds ? " with such an event" : "");
+    g_assert(values > 0);
+    if (weakest.missed > 0) {
+        SAY(out, "%s%u of ", values > 1 ? "at least " : "",
+            weakest.judged - weakest.missed);
+    } else if (answer->question->limit_count > 0) {
+        g_string_append(out, "all ");
     }
+    SAY(out, "%u new seeds%s", weakest.judged,
+        weakest.judged < weakest.runs ? " with such an event" : "");
 }
 
 /* Appends @verb, the limits, and their seeds. */
@@ -175,14 +188,15 @@ say_kept(GString *out, const QuestionAnswer *answer, const QuestionCase *one,
         g_string_append(out, verb);
         say_limits(out, answer);
     }
+    g_string_append(out, " in ");
     say_seeds(out, answer, one, 1);
 }
 
-/* With a share, a bolder value may do without being confirmed. */
+/* With a given share, a bolder value may do without being confirmed. */
 static const char *
 that_gives(const Question *question)
 {
-    return question->share < 1 ? " shown to give " : " that gives ";
+    return question->share_given ? " shown to give " : " that gives ";
 }
 
 static const char *
@@ -217,72 +231,34 @@ is_at_end(const QuestionAnswer *answer, const QuestionPoint *point)
     return question->sign != 0 && (question->sign > 0 ? high : low);
 }
 
-/* Returns a remark that counts the misses from the answer to `near`. */
-static char *
-rare_misses_of(const Question *question, const QuestionCase *one)
-{
-    int side = one->near > one->best ? 1 : -1;
-    bool ordered = question->vary.is_scale ||
-                   (question->goal == NULL && question->sign != 0);
-    const QuestionPoint *from = ordered ? one->best + side : one->near;
-    const char *span = side > 0 ? "values up to " : "values down to ";
-    unsigned missed = 0, judged = 0;
-
-    for (const QuestionPoint *point = MIN(from, one->near);
-         point <= MAX(from, one->near); point++) {
-        QuestionTally tally = question_answer_tally(point, 0, QUESTION_ANY);
-
-        missed += tally.missed;
-        judged += tally.judged;
-    }
-    return g_strdup_printf(" (only %u of %u runs miss%s with %s%s)", missed,
-                           judged, missed == 1 ? "es" : "",
-                           from != one->near ? span : "", one->near->label);
-}
-
-/* Returns a remark about the values that may do besides the answer, or "". */
-static char *
-others_of(const QuestionAnswer *answer, const QuestionCase *one, bool near)
-{
-    const QuestionPoint *first = NULL, *last = NULL;
-
-    for (unsigned i = 0; i < answer->value_count; i++) {
-        last = one->points[i].chosen ? &one->points[i] : last;
-        first = first ?: last;
-    }
-    if (answer->question->vary.is_range && first != last) {
-        return g_strdup_printf(" (%s to %s are about as good)", first->label,
-                               last->label);
-    }
-    if (!near || one->near == NULL) {
-        return g_strdup("");
-    }
-    if (answer->question->share < 1) {
-        return g_strdup_printf(" (%s may do, too)", one->near->label);
-    }
-    return rare_misses_of(answer->question, one);
-}
-
-/* Appends the values that are the answer. A range has only one. */
+/* Appends the values that are the answer. A range has one, and its equals. */
 static void
 say_choice(GString *out, const QuestionAnswer *answer, const QuestionCase *one)
 {
     unsigned count = count_chosen(answer, one), at = 0;
+    bool plateau = answer->question->vary.is_range && count > 1;
 
+    if (plateau) {
+        SAY(out, "%s (", one->best->label);
+    }
     for (unsigned i = 0; i < answer->value_count; i++) {
         const QuestionPoint *point = &one->points[i];
 
-        if (!point->chosen ||
-            (answer->question->vary.is_range && point != one->best)) {
+        if (!point->chosen) {
             continue;
         }
-        say_glue(out, at++, count, " or ");
-        g_string_append(out, point->label);
-        if (is_at_end(answer, point) &&
-            (count == 1 || !answer->question->vary.is_range)) {
-            SAY(out, " (the %s tried)",
-                point->index == 0 ? "lowest" : "highest");
+        if (!plateau) {
+            say_glue(out, at, count, " or ");
+            g_string_append(out, point->label);
+            if (is_at_end(answer, point)) {
+                SAY(out, " (the %s tried)", i == 0 ? "lowest" : "highest");
+            }
+        } else if (at == 0) {
+            g_string_append(out, point->label);
+        } else if (at + 1 == count) {
+            SAY(out, " to %s are about as good)", point->label);
         }
+        at++;
     }
 }
 
@@ -352,34 +328,24 @@ say_misses(GString *out, const QuestionPoint *point)
     }
 }
 
-/* Qualifies the answer if other values may do, or if the next one has missed no
- * limit. A value that hardly misses is named only with @near. */
+/* Appends the misses of the value after the highest or lowest one. */
 static void
-say_beyond(GString *out, const QuestionAnswer *answer, const QuestionCase *one,
-           bool near)
+say_next(GString *out, const QuestionAnswer *answer, const QuestionCase *one)
 {
     const Question *question = answer->question;
     int last = question->sign > 0 ? (int)answer->value_count - 1 : 0;
-    const QuestionPoint *next, *far = &one->points[last];
-    g_autofree char *others = others_of(answer, one, near);
+    const QuestionPoint *next = one->best + question->sign;
+    const QuestionPoint *far = &one->points[last];
 
-    g_string_append(out, others);
-    if (*others != '\0' || question->goal != NULL || question->sign == 0 ||
-        one->best == far) {
-        return;
-    }
-    next = one->best + question->sign;
+    g_assert(one->best != far && next->rejected);
+    SAY(out, ", while %s ", next->label);
+    say_misses(out, next);
     /* In a range, values near the boundary may pass a few seeds by chance. */
     while (!question->vary.is_range && far != next && far->rejected) {
         far -= question->sign;
     }
     if (!far->rejected) {
-        SAY(out, " (before a gap at %s; %s passes again)", next->label,
-            far->label);
-    } else if (question_answer_tally(next, 0, QUESTION_ANY).crossed == 0) {
-        SAY(out, " (%s ", next->label);
-        say_misses(out, next);
-        g_string_append(out, ")");
+        SAY(out, " (beyond that gap, %s passes again)", far->label);
     }
 }
 
@@ -425,23 +391,6 @@ say_pair(GString *out, const QuestionAnswer *answer, const QuestionCase *one)
              one->baseline->chosen ? ", and both give " : ", and it gives ");
 }
 
-/* Appends the second best value, and those that are not clearly behind it. */
-static void
-say_second(GString *out, const QuestionAnswer *answer, const QuestionCase *one)
-{
-    SAY(out, "; next is %s (", one->second->label);
-    say_goal(out, answer, one->second);
-    g_string_append(out, ")");
-    for (const QuestionPoint *point = one->points;
-         point < one->points + answer->value_count; point++) {
-        if (point != one->best && point != one->second && !point->rejected &&
-            question_answer_compare(one->second, point, QUESTION_GOAL)
-                    .direction == 0) {
-            SAY(out, " or %s", point->label);
-        }
-    }
-}
-
 static void
 say_found(GString *out, const QuestionAnswer *answer, const QuestionCase *one)
 {
@@ -452,13 +401,12 @@ say_found(GString *out, const QuestionAnswer *answer, const QuestionCase *one)
 
     if (question->sign == 0 && equal == 1) {
         SAY(out, "the only %s", noun_of(answer));
-        say_kept(out, answer, one, that_gives(question));
-        SAY(out, " is %s", label);
-        say_beyond(out, answer, one, true);
+        say_demand(out, answer, that_gives(question));
+        SAY(out, " is %s: it does so in ", label);
+        say_seeds(out, answer, one, 1);
     } else if (question->sign == 0) {
         SAY(out, "the %s can be ", noun_of(answer));
         say_choice(out, answer, one);
-        say_beyond(out, answer, one, true);
         say_kept(out, answer, one,
                  equal < answer->value_count ? ": only these give "
                                              : ": each gives ");
@@ -469,9 +417,12 @@ say_found(GString *out, const QuestionAnswer *answer, const QuestionCase *one)
     } else if (question->goal == NULL) {
         SAY(out, "the %s %s%s", end, noun_of(answer),
             question->vary.is_range ? "" : " in the list");
-        say_kept(out, answer, one, that_gives(question));
-        SAY(out, " is %s", label);
-        say_beyond(out, answer, one, true);
+        say_demand(out, answer, that_gives(question));
+        SAY(out, " is %s: it does so in ", label);
+        say_seeds(out, answer, one, 1);
+        if (one->best->index != 0 || question->sign > 0) {
+            say_next(out, answer, one);
+        }
     } else if (answer->value_count == 2 && !question->vary.is_range) {
         say_pair(out, answer, one);
     } else {
@@ -482,7 +433,6 @@ say_found(GString *out, const QuestionAnswer *answer, const QuestionCase *one)
         }
         SAY(out, "the best %s is ", noun_of(answer));
         say_choice(out, answer, one);
-        say_beyond(out, answer, one, true);
         SAY(out, ": %s %s%s %s (",
             equal > 1 ? "with no clear difference, these" : "it",
             question->sign > 0 ? "maximise" : "minimise", equal > 1 ? "" : "s",
@@ -492,9 +442,6 @@ say_found(GString *out, const QuestionAnswer *answer, const QuestionCase *one)
             equal > 1 ? quoted->label : "");
         g_string_append(out, ")");
         say_kept(out, answer, one, ", subject to ");
-        if (equal == 1 && one->second != NULL) {
-            say_second(out, answer, one);
-        }
     }
 }
 
@@ -526,72 +473,82 @@ say_unmeasured(GString *out, const QuestionAnswer *answer,
         reason ?: "check its spelling, and that the scenario lets it happen");
 }
 
-/* Appends the closest value, and the limits that it keeps. */
-static void
-say_closest(GString *out, const QuestionAnswer *answer, const QuestionCase *one)
+/* Returns a limit that rules out all values by itself, or QUESTION_ANY. */
+static unsigned
+unmet_limit(const QuestionAnswer *answer, const QuestionCase *one)
 {
-    unsigned count = answer->question->limit_count, kept = 0;
-    QuestionTally own = question_answer_tally(one->best, 0, QUESTION_ANY);
-    bool tied = false;
-
-    for (unsigned i = 0; i < answer->value_count; i++) {
-        QuestionTally tally =
-            question_answer_tally(&one->points[i], 0, QUESTION_ANY);
-
-        tied |= (double)tally.missed * own.judged <
-                (double)own.missed * tally.judged;
-    }
-    SAY(out, ": %sthe closest%s, %s, ", tied ? "one of " : "",
-        count > 1 ? " to all limits" : "", one->best->label);
-    for (unsigned i = 0; count > 1 && i < count; i++) {
-        g_autofree char *limit = question_words_limit(answer, i);
-        QuestionTally tally = question_answer_tally(one->best, 0, i);
-
-        if (tally.judged > 0 && tally.missed == 0) {
-            SAY(out, "%s%s", kept++ == 0 ? "gives " : " and ", limit);
-        }
-    }
-    g_string_append(out, kept > 0 ? ", but " : "");
-    say_misses(out, one->best);
-}
-
-/* Appends what no value does. If one limit rules out all values, the others do
- * not matter. */
-static void
-say_unmet(GString *out, const QuestionAnswer *answer, const QuestionCase *one)
-{
-    const Question *question = answer->question;
-
-    if (question->limit_count == 0) {
-        g_string_append(out, "passes");
-        return;
-    }
-    g_string_append(out, question->share < 1 ? "is shown to meet" : "meets");
-    g_string_append(out, " the demand for ");
-    for (unsigned i = 0; i < question->limit_count; i++) {
-        g_autofree char *limit = question_words_limit(answer, i);
+    for (unsigned i = 0; i < answer->question->limit_count; i++) {
         bool all = true;
 
         for (unsigned k = 0; k < answer->value_count; k++) {
             QuestionTally tally = question_answer_tally(&one->points[k], 0, i);
 
-            all &= !one->points[k].tried ||
-                   tally.missed > (1 - question->share) * tally.judged;
+            all &=
+                !one->points[k].tried ||
+                tally.missed > (1 - answer->measures[i].share) * tally.judged;
         }
         if (all) {
-            g_string_append(out, limit);
-            return;
+            return i;
         }
     }
-    say_limits(out, answer);
+    return QUESTION_ANY;
+}
+
+/* Says that no value will do, and how often the values miss. A few seeds cannot
+ * rank them, so it names none. */
+static void
+say_none(GString *out, const QuestionAnswer *answer, const QuestionCase *one)
+{
+    const Question *question = answer->question;
+    unsigned unmet = unmet_limit(answer, one), least = 100, most = 0;
+
+    SAY(out, "no %s", noun_of(answer));
+    if (question->vary.is_range) {
+        SAY(out, " from %s to %s", one->points->label,
+            one->points[answer->value_count - 1].label);
+    } else if (answer->key_words != NULL) {
+        g_string_append(out, " in the list");
+    }
+    if (question->limit_count == 0) {
+        g_string_append(out, " passes");
+        return;
+    }
+    for (unsigned i = 0; i < answer->value_count; i++) {
+        QuestionTally tally = question_answer_tally(&one->points[i], 0, unmet);
+
+        if (tally.judged > 0) {
+            unsigned share =
+                (unsigned)ceil(100.0 * tally.missed / tally.judged);
+
+            least = MIN(least, share);
+            most = MAX(most, share);
+        }
+    }
+    if (unmet != QUESTION_ANY) {
+        g_autofree char *limit = question_words_limit(answer, unmet);
+
+        SAY(out, " meets the demand for %s", limit);
+    } else {
+        g_string_append(out, " is shown to meet the demand for ");
+        say_limits(out, answer);
+    }
+    if (question->share_given ||
+        (unmet == QUESTION_ANY &&
+         least <= 100 * (1 - question->share) + 1e-9)) {
+        SAY(out, " in %g %% of the seeds", 100 * question->share);
+    }
+    if (least < most) {
+        SAY(out, ": each one tried misses in %u to %u %% of its seeds", least,
+            most);
+    } else if (least == most) {
+        SAY(out, ": each one tried misses in %u %% of its seeds", least);
+    }
 }
 
 static void
 say_decision(GString *out, const QuestionAnswer *answer,
              const QuestionCase *one)
 {
-    const Question *question = answer->question;
-
     switch (one->outcome) {
     case QUESTION_UNFINISHED:
         g_string_append(out, "there is no answer yet, because the search has "
@@ -605,29 +562,7 @@ say_decision(GString *out, const QuestionAnswer *answer,
                              "do has runs without a verdict");
         break;
     case QUESTION_NONE:
-        SAY(out, "no %s ", noun_of(answer));
-        if (question->vary.is_range) {
-            SAY(out, "from %s to %s ", one->points->label,
-                one->points[answer->value_count - 1].label);
-        } else if (answer->key_words != NULL) {
-            g_string_append(out, "in the list ");
-        }
-        if (one->near != NULL && question->share == 1) {
-            QuestionTally tally =
-                question_answer_tally(one->best, 0, QUESTION_ANY);
-
-            g_string_append(out, "gives ");
-            say_limits(out, answer);
-            SAY(out, " in every seed, but %s does in %u of %u",
-                one->best->label, tally.judged - tally.missed, tally.judged);
-            break;
-        }
-        say_unmet(out, answer, one);
-        SAY(out,
-            question->share < 1 ? " in at least %g %% of the seeds"
-                                : " in all seeds",
-            100 * question->share);
-        say_closest(out, answer, one);
+        say_none(out, answer, one);
         break;
     case QUESTION_FOUND:
         say_found(out, answer, one);
@@ -656,13 +591,12 @@ say_cases(GString *out, const QuestionAnswer *answer)
 
         if (one->outcome == QUESTION_FOUND) {
             say_choice(choice, answer, one);
-            say_beyond(choice, answer, one, false);
         } else {
             g_string_append(choice,
                             one->outcome == QUESTION_NONE ? "none" : "unknown");
         }
         if (g_string_equal(choice, before)) {
-            SAY(out, ", as with %s", name);
+            SAY(out, " or %s", name);
         } else {
             say_glue(out, i, answer->case_count, ", and ");
             SAY(out, "%s with %s", choice->str, name);
@@ -690,21 +624,20 @@ question_words_title(const QuestionAnswer *answer)
     if (question->goal != NULL) {
         SAY(out, "the best %s is ", noun_of(answer));
         say_cases(out, answer);
-        SAY(out, ", to %s %s%s", question->sign > 0 ? "maximise" : "minimise",
-            answer->measures[QUESTION_GOAL].title,
-            question->limit_count > 0 ? " subject to " : "");
+        SAY(out, ", to %s %s", question->sign > 0 ? "maximise" : "minimise",
+            answer->measures[QUESTION_GOAL].title);
+        say_demand(out, answer, " subject to ");
     } else {
-        SAY(out, "the %s%s%s%s", question->sign != 0 ? end : "",
-            question->sign != 0 ? " " : "", noun_of(answer),
-            that_gives(question));
-    }
-    say_limits(out, answer);
-    if (found > 0) {
-        say_seeds(out, answer, answer->cases, answer->case_count);
-    }
-    if (question->goal == NULL) {
+        SAY(out, "the %s%s%s", question->sign != 0 ? end : "",
+            question->sign != 0 ? " " : "", noun_of(answer));
+        say_demand(out, answer, that_gives(question));
         g_string_append(out, " is ");
         say_cases(out, answer);
+    }
+    if (found > 0) {
+        g_string_append(out, " (confirmed in ");
+        say_seeds(out, answer, answer->cases, answer->case_count);
+        g_string_append(out, ")");
     }
     return sentence(out);
 }
@@ -797,8 +730,9 @@ say_evidence(GString *out, const QuestionAnswer *answer,
             all.runs);
     } else if (all.missed == 0 && !point->chosen) {
         SAY(out, "%stoo few seeds have what the question measures", glue);
-    } else if (!point->chosen && all.judged - all.missed >=
-                                     answer->question->share * all.judged) {
+    } else if (!point->chosen && all.barred == 0 &&
+               all.judged - all.missed >=
+                   answer->question->share * all.judged) {
         SAY(out, "; that is too close to prove a share of %g %%",
             100 * answer->question->share);
     }
@@ -871,7 +805,7 @@ say_comparison(GString *out, const QuestionAnswer *answer,
         question_answer_compare(one->baseline, one->best, QUESTION_GOAL);
 
     if (change.seeds > 1 && !change.at_least_before && !change.at_least_after) {
-        SAY(out, "from %s to %s, the mean of %s changes by between ",
+        SAY(out, "from %s to %s, %s changes on average by between ",
             one->baseline->label, one->best->label, goal->title);
         say_value(out, goal->unit, change.interval.low, false, NAN);
         g_string_append(out, " and ");
@@ -880,10 +814,27 @@ say_comparison(GString *out, const QuestionAnswer *answer,
     }
 }
 
+char *
+question_words_pile_up(const QuestionAnswer *answer, const QuestionCase *one)
+{
+    g_autofree char *name = question_words_case(answer, one);
+
+    if (one->piled_up == 0) {
+        return NULL;
+    }
+    return g_strdup_printf(
+        "With %s%s%s, work piles up in %u of %u seeds, so a longer load may "
+        "give another answer.",
+        one->best->label, answer->case_count > 1 ? " and " : "", name,
+        one->piled_up, answer->question->confirm_seeds);
+}
+
 static void
 add_case(GArray *lines, const QuestionAnswer *answer, const QuestionCase *one)
 {
     g_autoptr(GString) text = g_string_new(NULL);
+    SweepAnswerLine pile_up = {.kind = "harm",
+                               .text = question_words_pile_up(answer, one)};
     unsigned misses = 0;
 
     if (answer->case_count > 1) {
@@ -893,11 +844,16 @@ add_case(GArray *lines, const QuestionAnswer *answer, const QuestionCase *one)
     }
     say_decision(text, answer, one);
     add_line(lines, "decision", text);
+    if (pile_up.text != NULL) {
+        g_array_append_val(lines, pile_up);
+    }
     if (one->outcome < QUESTION_NONE) {
         return;
     }
     if (answer->question->limit_count > 0 &&
         question_answer_tally(one->best, 0, QUESTION_ANY).failed == 0) {
+        g_string_append(text,
+                        one->best->chosen ? "" : "closest in these runs: ");
         say_evidence(text, answer, one->best);
         add_line(lines, "evidence", text);
     }

@@ -24,5 +24,8 @@ char *question_words_exact(CriterionUnit unit, double value);
 /* Returns @value with three digits and its unit, or with as many digits as tell
  * it from @apart, which may be NAN. */
 char *question_words_value(CriterionUnit unit, double value, double apart);
+/* Returns a sentence if work piles up with the answer of @one, or else NULL. */
+char *question_words_pile_up(const QuestionAnswer *answer,
+                             const QuestionCase *one);
 
 #endif

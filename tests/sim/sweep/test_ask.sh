@@ -40,14 +40,15 @@ range='vary: {nodes.config.x: {from: 10, to: 1000}}'
 scenario 'metric("late", x * y); metric("cost", x, {better = "less"}); metric("plain", x)' \
     "$range" 'each: {nodes.config.y: [1, 10, 1000]}' 'want: highest' 'limits: [late <= 437]'
 ask 0
-says '^With y = 1, the highest x that gives late ≤ 437 in all 60 new seeds is 420\.$'
-says '^With 440, 20 of 20 seeds break the limit late ≤ 437 \(median 440, worst 440\)\.$'
-says '^Against 10, 420 is worse in cost \(420 against 10\); these are means of 20 seeds\.$'
-says '^With y = 10, the highest x .* is 42\.$'
-says '^With y = 1000, no x from 10 to 1000 meets the demand for late ≤ 437 in all seeds: the closest, 10, misses in 20 of 20 seeds\.$'
+says '^With y = 1, the highest x that gives late ≤ 437 is 420: it does so in all 80 new seeds, while 440 misses in 26 of 26 seeds\.$'
+says '^With 440, 26 of 26 seeds break the limit late ≤ 437 \(median 440, worst 440\)\.$'
+says '^Against 10, 420 is worse in cost \(420 against 10\); these are means of 26 seeds\.$'
+says '^With y = 10, the highest x .* is 42: '
+says '^With y = 1000, no x from 10 to 1000 meets the demand for late ≤ 437: each one tried misses in 100 % of its seeds\.$'
+says '^Closest in these runs: with 10, '
 says_not plain
-grep -q '^"1","420","late <= 437",1,60,0,0,420,420,420,420$' o/answer.csv || fail "$(cat o/answer.csv)"
-grep -q 'is 420 with y = 1, 42 with y = 10, and none with y = 1000\.' o/summary.json || fail "no title"
+grep -q '^"1","420","late <= 437",1,80,0,0,420,420,420,420$' o/answer.csv || fail "$(cat o/answer.csv)"
+grep -q 'is 420 with y = 1, 42 with y = 10, and none with y = 1000 (confirmed in all 80 new seeds)\.' o/summary.json || fail "no title"
 grep -q 'class="decision">With y = 10, ' o/report.html || fail "the page lacks the answer"
 grep -q '(varied)' o/report.html || fail "the page has a fixed x"
 # Crossing a limit fails no run.
@@ -60,53 +61,49 @@ expect 0 "$seedbed" report o -m cost
 expect 254 "$seedbed" merge all o
 
 ask 0 --set question.each=null --set 'question.limits=[late <= 5000]'
-says '^Even the highest x of the range, 1000, gives late ≤ 5000 in all 60 new seeds\.$'
+says '^Even the highest x of the range, 1000, gives late ≤ 5000 in all 80 new seeds\.$'
 
 # Values beyond one that missed are no answer, but a valley is.
 scenario 'metric("bad", (x >= 100 and x <= 300) and 1 or 0)' "$range" 'want: highest' 'limits: [bad <= 0]'
 ask 0
-says '^The highest x that gives no bad in all 60 new seeds is 95 \(before a gap at 100; 1000 passes again\)\.$'
+says '^The highest x that gives no bad is 95: .*, while 100 misses .* \(beyond that gap, 1000 passes again\)\.$'
 scenario 'metric("off", math.abs(x - 70))' "$range" 'want: lowest' 'limits: [off <= 6]'
 ask 0
-says '^The lowest x that gives off ≤ 6 .* is 65\.$'
+says '^The lowest x that gives off ≤ 6 is 65: '
 ask 0 --set 'question.want=lowest off'
 says '^The best x is 70: it minimises off \(0 on average\), subject to off ≤ 6 '
 
-# A plateau has one choice, and its ends. A value that hardly misses is named.
+# A plateau has one choice, and its ends.
 scenario 'metric("off", (x >= 30 and x <= 300) and 5 or 9)' "$range" 'want: lowest off'
 ask 0
 says '^The best x is [0-9]+ \(3[0-4] to (2[6-9]|30)0 are about as good\): it minimises off \(5 on average\)'
-scenario 'metric("bad", math.random(100) <= 2 * (x - 1) and 1 or 0)' \
-    'vary: {nodes.config.x: [1, 2]}' 'want: highest' 'limits: [bad <= 0]' 'seeds: 600'
+
+# A rare miss is no boundary, unless the user or a limit of 0 allows none.
+scenario 'metric("bad", (x > 500 or x == 500 and math.random(1000) <= 12) and 2 or 0)' \
+    'vary: {nodes.config.x: [100, 500, 1000]}' 'want: highest' 'limits: [bad <= 1]'
 ask 0
-says ' is 1 \(only [0-9]+ of [0-9]{3,} runs miss with 2\)\.$'
-ask 0 --set 'question.vary={nodes.config.x: [1, 10]}'
-says ' is 1\.$'
-# Rare misses at every value are no boundary.
-scenario 'metric("bad", math.random(100) <= 1 and 1 or 0)' "$range" 'want: highest' 'limits: [bad <= 0]'
-ask 0 --set question.seeds=600
-says ' in every seed, but [0-9]+ does in [0-9]+ of [0-9]+\.$'
-scenario 'metric("bad", x == 2 and math.random(100) <= 2 and 1 or 0)' \
-    'vary: {nodes.config.x: [1, 2, 3]}' 'want: highest' 'limits: [bad <= 0]' 'seeds: 300'
-ask 0
-says ' is 1 \(only [1-9][0-9]* of [0-9]+ runs miss(es)? with values up to 3\)\.$'
+says ' is 500: it does so in 15[789] of 160 new seeds, while 1000 misses '
+ask 0 --set question.share=100%
+says ' is 100: '
+ask 0 --set 'question.limits=[bad <= 0]'
+says ' is 100: '
 
 # From 100 on, a seed in ten misses: eight seeds often show none. From 500 on, most do.
-scenario 'metric("bad", math.random(100) <= (x >= 500 and 60 or x >= 100 and 10 or 0) and 1 or 0)' \
-    "$range" 'want: highest' 'limits: [bad <= 0]'
-for seed in 1 1001 2001; do
+scenario 'metric("bad", math.random(100) <= (x >= 500 and 60 or x >= 100 and 10 or 0) and 2 or 0)' \
+    "$range" 'want: highest' 'limits: [bad <= 1]'
+for seed in 1 1001; do
     ask 0 --seed $seed
-    says ' is 95\.$'
+    says ' is 95: '
 done
 ask 0 --set question.share=70%
-says '^The highest x shown to give no bad in at least 70 % of the seeds \([0-9]+ of 67 new ones\) is 480\.$'
+says '^The highest x shown to give bad ≤ 1 in 70 % of the seeds is 480: it does so in [0-9]+ of 80 new seeds, '
 
 # Only new seeds confirm. No value that could have been chosen has run them.
 ask 0 --seed 1001 --jobs 1
 first=$(sed -n 's/.*"first_new_seed" *: *"\([0-9]*\)".*/\1/p' o/summary.json)
 chosen=$(grep '^"","95",' o/answer.csv | cut -d , -f 4,5)
-[ "$chosen $(sql o "SELECT count(*) FROM runs WHERE seed >= $first GROUP BY variant ORDER BY variant LIMIT 1")" = '1,60 60' ] ||
-    fail "the confirmation has not 60 seeds of its own"
+[ "$chosen $(sql o "SELECT count(*) FROM runs WHERE seed >= $first GROUP BY variant ORDER BY variant LIMIT 1")" = '1,80 80' ] ||
+    fail "the confirmation has not 80 seeds of its own"
 
 # Neither jobs nor a break change a run.
 runs='SELECT variant, seed, digest FROM runs ORDER BY 1, 2'
@@ -124,9 +121,9 @@ sql o "$runs" | cmp - one.runs
 # New words need no new runs.
 echo '  names: {bad: trouble}' >>s.yaml
 expect 0 "$seedbed" ask s.yaml --out o --resume
-says 'gives no trouble'
+says 'gives trouble'
 says '^  this sweep  0 runs'
-grep -q 'gives no trouble' o/report.html || fail "the page has the old words"
+grep -q 'gives trouble' o/report.html || fail "the page has the old words"
 
 # A cluster that has not recovered when the run ends has missed the limit.
 cat >s.yaml <<'END'
@@ -137,8 +134,22 @@ faults: {timed: [{at: 1 s, kind: crash, nodes: n1}]}
 question: {vary: {nodes.count: [2, 3]}, want: lowest, limits: [progress within 5 s of crash], seeds: 8}
 END
 ask 0
-says ' is 3\.$'
+says ' is 3: '
 says '^With 2, 8 of 8 seeds break .*the run ended before the time was up'
+
+# A limit may hold only because the load ends.
+cat >s.yaml <<'END'
+duration: 12 s
+nodes: {count: 1, program: broker, config: {routing: queue}}
+clients:
+  - {program: producer, rate: 10/s, stop: 5 s, config: {topics: orders}}
+  - {program: consumer, config: {topics: orders, group: shop, processing: 20 ms}}
+question: {vary: {clients.0.rate: [20/s, 80/s]}, want: highest, limits: [end-to-end.p99 <= 9 s], seeds: 8}
+END
+ask 0
+says '^With 80/s, work piles up in 8 of 8 seeds'
+ask 0 --set question.want=lowest
+says_not 'piles up'
 
 # Lists and designs.
 scenario 'metric("up_ppb", 1000000000 - 3000000 * x)' 'vary: {nodes.config.x: [2, 1]}' 'want: highest up_ppb'
@@ -150,22 +161,21 @@ says '^The z has changed nothing in any run'
 scenario 'metric("wait", 100 * x + math.random(20 * y), {title = "the wait"})' \
     'vary: {today: {nodes.config.x: 2}, new: {}}' 'want: lowest wait'
 ask 0
-says '^The better design is new: against today, it lowers the wait by 4[678] %, from 2[01][0-9] to 1[01][0-9] on average in 60 new seeds\.$'
+says '^The better design is new: against today, it lowers the wait by 4[678] %, from 2[01][0-9] to 1[01][0-9] on average in 80 new seeds\.$'
 ask 0 --set 'question.vary={a: {}, b: {nodes.config.y: 1}}'
 says '^Neither design is clearly better for the wait '
 ask 0 --set 'question.vary={a: {}, slow: {nodes.config.x: 2}, b: {nodes.config.y: 1}}'
 says '^The best design is a or b: with no clear difference'
 ask 0 --set 'question.vary={nodes.config.x: [3, 1, 2]}' --set question.want=null --set 'question.limits=[wait <= 250]'
-says '^The x can be 1 or 2: only these give the wait ≤ 250 in all 60 new seeds\.$'
+says '^The x can be 1 or 2: only these give the wait ≤ 250 in all 80 new seeds\.$'
 ask 0 --set 'question.vary={nodes.config.x: [1, 3, 2]}'
-says '^The best x is 1: .*; next is 2 \(2[01][0-9] on average\)\.$'
-says '^From 2 to 1, the mean of the wait changes by between -'
-ask 0 --set 'question.vary={new: {}, a: {nodes.config.x: 2}, b: {nodes.config.x: 2, nodes.config.y: 1}}'
-says '; next is a \(2[01][0-9] on average\) or b\.$'
+says '^The best x is 1: '
+says '^From 2 to 1, the wait changes on average by between -'
 ask 0 --set 'question.each={nodes.config.y: [1, 2]}'
-grep -q 'The best design is new with y = 1, as with y = 2, to minimise the wait' o/summary.json || fail "the title repeats its choice"
+grep -q 'The best design is new with y = 1 or y = 2, to minimise the wait' o/summary.json || fail "the title repeats its choice"
 ask 0 --set 'question.vary={nodes.config.x: [1, 2]}' --set 'question.limits=[wait >= 200, wait <= 50]'
-says '^No x in the list meets the demand for the wait ≤ 50 in all seeds: the closest to all limits, 2, gives the wait ≥ 200, but misses in 20 of 20 seeds\.$'
+says '^No x in the list meets the demand for the wait ≤ 50: each one tried misses in 100 % of its seeds\.$'
+says '^Closest in these runs: with 2, '
 ask 0 --set question.vary=null --set 'question.limits=[wait <= 250]' --set question.seeds=8 --against "$seedbed"
 says '^Neither build is clearly better .* both give the wait ≤ 250 in all 8 new seeds\.$'
 
@@ -174,7 +184,7 @@ scenario 'metric("late", 1); sleep("1 ms"); assert(x < 200 or math.random(2) > 1
     "$range" 'want: highest' 'limits: [late <= 5]' 'share: 50%'
 ask 1
 head -1 printed | grep -q '^VIOLATED: ' || fail "$(cat printed)"
-says ' is 190 \(200 violates a check in [0-9]+ of 20 seeds\)\.$'
+says ' is 190: .*, while 200 violates a check in [0-9]+ of 26 seeds\.$'
 
 # Runs that cannot tell give no answer.
 scenario 'metric("late", 1)' "$range" 'want: highest' 'limits: [laet <= 5]'
@@ -225,9 +235,9 @@ scenario 'metric("wait", 100 * x + math.random(20)); metric("bad", math.random(2
     'vary: {today: {nodes.config.x: 2}, new: {}}' 'want: lowest wait' 'limits: [bad <= 0]'
 ask 0
 shows today new 'change against today' '−[0-9.]+ \(−4[678] %\)' 'seeds with bad' 'limit 0' \
-    'Simulated with 60 to 80 seeds .*'
+    'Simulated with 80 to 106 seeds .*'
 ask 0 --set 'question.limits=[bad <= 0]' --set 'question.vary={a: {}, b: {nodes.config.y: 2}}'
-shows 'The limit “no bad” holds in 160 of 160 runs of all values\.'
+shows 'The limit “no bad” holds in 212 of 212 runs of all values\.'
 
 # Runs that continue from a shared start judge the limits, too.
 requires_commands
@@ -239,5 +249,5 @@ shared_start: {until: 200 ms}
 question: {vary: {clients.0.config.x: [1, 2]}, want: highest, limits: [late <= 3], seeds: 8}
 END
 ask 0
-says ' in all 8 new seeds is 1\.$'
+says ' is 1: it does so in all 8 new seeds, '
 nothing_left
