@@ -356,16 +356,13 @@ question_answer_figures(const QuestionPoint *point, unsigned from,
     }
     figures.mean = figures.count > 0 ? sum / figures.count : (double)NAN;
     if (figures.count > 0) {
+        unsigned kept = (unsigned)ceil(share * figures.count - 1e-9);
+
         statistics_sort(values, figures.count);
         figures.least = values[0];
         figures.median =
             (values[(figures.count - 1) / 2] + values[figures.count / 2]) / 2;
         figures.most = values[figures.count - 1];
-        figures.quantile = figures.median;
-    }
-    if (figures.count > 0 && point->answer->question->share_given) {
-        unsigned kept = (unsigned)ceil(share * figures.count - 1e-9);
-
         figures.quantile = values[point->answer->measures[measure].at_least
                                       ? figures.count - kept
                                       : kept - 1];
@@ -487,6 +484,7 @@ add_cost(QuestionCase *one, const SweepTableMetric *metric, CriterionUnit unit)
     }
 }
 
+/* At a boundary, the limits may hold only because the load ends. */
 static bool
 count_pile_ups(QuestionAnswer *answer, const SweepTable *table, GError **error)
 {
@@ -494,7 +492,8 @@ count_pile_ups(QuestionAnswer *answer, const SweepTable *table, GError **error)
     bool good = true;
 
     /* The metric is missing if no run has it. */
-    if (sweep_table_metric(table, "waits_grew", &metric, NULL)) {
+    if (answer->question->goal == NULL &&
+        sweep_table_metric(table, "waits_grew", &metric, NULL)) {
         good = read_values(answer, table, &metric, QUESTION_COST, error);
         for (QuestionCase *one = answer->cases;
              one < answer->cases + answer->case_count; one++) {

@@ -74,10 +74,8 @@ typedef struct QuestionTally {
 typedef struct QuestionFigures {
     unsigned count, never, above_zero;
     double mean, median, least, most; /* NAN if there is no value */
-    /* With question.share, the value that this share of the seeds keeps. Else
-     * the median. */
-    double quantile;
-    bool at_least; /* some value is only a lower bound */
+    double quantile; /* the value that the share of the seeds keeps */
+    bool at_least;   /* some value is only a lower bound */
 } QuestionFigures;
 
 /* The change of a measure from one point to another, in the same seeds. */

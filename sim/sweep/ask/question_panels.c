@@ -40,7 +40,9 @@ question_panels_marks(const Panels *panels, const Panel *panel,
         marks.hits = hits;
         marks.seeds = seeds;
         /* On a scale, more intervals would hide the lines. */
-        if (panels->rows || (hits > 0 && panels->answer->case_count == 1)) {
+        if (panels->rows || (panels->answer->case_count == 1 &&
+                             (hits > 0 || point->chosen ||
+                              !panels->answer->question->vary.is_range))) {
             marks.interval = statistics_share(hits, seeds, STATISTICS_Z95);
             marks.interval.low *= 1e9;
             marks.interval.high *= 1e9;

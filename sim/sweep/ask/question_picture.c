@@ -44,24 +44,34 @@ along_measure(const Panel *panel, double value)
     return CLAMP(share, 0, 1) * (panel->never ? TOP_AT : 1);
 }
 
-/* In a row, the cases stand below each other. */
+static bool
+has_log_values(const QuestionAnswer *answer)
+{
+    double low = answer->points[0].value->number;
+
+    return low > 0 &&
+           answer->points[answer->value_count - 1].value->number >= 8 * low;
+}
+
+/* In a row, the cases stand below each other. On a scale, they stand a little
+ * apart, so that equal lines don't hide each other. */
 static double
 along_values(const Picture *picture, unsigned value, unsigned in_case)
 {
     const QuestionAnswer *answer = picture->answer;
-    const QuestionValue *all =
-        (const void *)answer->question->vary.values->data;
-    double low = all[0].number, high = all[answer->value_count - 1].number;
-    double at = all[value].number;
+    double low = answer->points[0].value->number;
+    double high = answer->points[answer->value_count - 1].value->number;
+    double at = answer->points[value].value->number;
+    double start = 0.04 + 0.005 * in_case;
 
     if (picture->panels.rows) {
         return (value + 0.1 + 0.8 * (in_case + 0.5) / answer->case_count) /
                answer->value_count;
     }
-    if (low > 0 && high >= 8 * low) {
-        return 0.04 + 0.92 * log(at / low) / log(high / low);
+    if (has_log_values(answer)) {
+        return start + 0.92 * log(at / low) / log(high / low);
     }
-    return 0.04 + 0.92 * (at - low) / (high - low);
+    return start + 0.92 * (at - low) / (high - low);
 }
 
 static double
@@ -193,6 +203,9 @@ draw_scale(const Picture *picture, const Panel *panel, GArray *taken)
     double high =
         panel->unit == CRITERION_FRACTION ? MIN(panel->high, 1e9) : panel->high;
 
+    if (panel->unit == CRITERION_COUNT && high - low >= 2) {
+        step = MAX(step, 1);
+    }
     if (panel->never) {
         draw_tic(picture, panel, taken, INFINITY, 0);
     }
@@ -310,7 +323,8 @@ write_middle(const Picture *picture, const Panel *panel, const Marks *marks,
     } else {
         g_string_append(text, number);
     }
-    if (fabs(marks->relative) < 0.995 && panel->unit != CRITERION_FRACTION) {
+    if (fabs(marks->relative) >= 0.005 && fabs(marks->relative) < 0.995 &&
+        panel->unit != CRITERION_FRACTION) {
         g_string_append_printf(text, " (%s%.0f %%)",
                                marks->relative < 0 ? "−" : "+",
                                100 * fabs(marks->relative));
@@ -434,9 +448,9 @@ draw_choice(Picture *picture, const Panel *panel, unsigned number,
         return;
     }
     picture->band |= first != last;
-    from = along_values(picture, first->index, 0);
-    to = along_values(picture, last->index, 0);
-    middle = along_values(picture, one->best->index, 0);
+    from = along_values(picture, first->index, number);
+    to = along_values(picture, last->index, number);
+    middle = along_values(picture, one->best->index, number);
     draw(picture, panel, CANVAS_BOX, 0xD8000000 | colour, AT(from - 0.008, 0),
          AT(to + 0.008, 1));
     draw(picture, panel, CANVAS_THIN, colour, AT(middle, 0), AT(middle, 1));
@@ -634,8 +648,7 @@ write_caption(const Picture *picture)
 
     for (const Panel *panel = picture->panels.all;
          panel < picture->panels.all + picture->panels.count; panel++) {
-        allows |= panel->measure != QUESTION_GOAL &&
-                  answer->measures[panel->measure].share < 1;
+        allows |= panel->kind == PANEL_SHARE && panel->limit > 0;
         means |= panel->kind == PANEL_VALUES && panel->measure == QUESTION_GOAL;
         limits |=
             panel->kind == PANEL_VALUES && panel->measure != QUESTION_GOAL;
@@ -660,7 +673,7 @@ write_caption(const Picture *picture)
                            duration != NULL ? ", in runs of " : "",
                            duration ?: "");
     if (allows) {
-        g_string_append_printf(text, " Limits must hold in %g %% of them.",
+        g_string_append_printf(text, " A choice must prove a share of %g %%.",
                                100 * answer->question->share);
     }
     if (means || limits) {
@@ -668,11 +681,9 @@ write_caption(const Picture *picture)
             text, " Small dots are seeds; %s %s%s",
             picture->panels.rows ? "large ones are" : "lines join",
             means ? "means" : "", means && limits ? " (left) and " : "");
-        if (limits && answer->question->share_given) {
+        if (limits) {
             g_string_append_printf(text, "the values that %g %% of them keep",
                                    100 * answer->question->share);
-        } else if (limits) {
-            g_string_append(text, "medians");
         }
         g_string_append_c(text, '.');
     }
@@ -735,9 +746,13 @@ draw_all(Picture *picture)
     if (picture->panels.rows) {
         write_rows(picture, true);
     } else {
+        g_autofree char *key =
+            g_strconcat(answer->key_words,
+                        has_log_values(answer) ? " (log scale)" : "", NULL);
+
         canvas_text(picture->canvas, CANVAS_PLAIN, CANVAS_CENTRE, CANVAS_INK,
                     (picture->panels.all->left + CANVAS_WIDTH - MARGIN) / 2,
-                    picture->bottom + 34, answer->key_words);
+                    picture->bottom + 34, key);
     }
     for (const Panel *panel = picture->panels.all;
          panel < picture->panels.all + picture->panels.count; panel++) {

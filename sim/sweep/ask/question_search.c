@@ -364,6 +364,14 @@ closest(const Search *search)
     return best;
 }
 
+static bool
+seems_to_keep_limits(const Search *search, const QuestionPoint *point)
+{
+    QuestionTally tally = question_answer_tally(point, 0, QUESTION_ANY);
+
+    return tally.missed <= (1 - search->question->share) * tally.judged + 1e-9;
+}
+
 /* Returns the farthest value on one @side of @best that seems as good. */
 static QuestionPoint *
 plateau_end(const Search *search, QuestionPoint *best, int side)
@@ -372,6 +380,7 @@ plateau_end(const Search *search, QuestionPoint *best, int side)
 
     for (QuestionPoint *next = beside(search, best, side);
          next != NULL && is_candidate(next) &&
+         seems_to_keep_limits(search, next) &&
          !is_clearly_worse(search, next, best);
          next = beside(search, next, side)) {
         end = next;

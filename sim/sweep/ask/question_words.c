@@ -7,6 +7,9 @@
 
 #define SAY(out, ...) g_string_append_printf(out, __VA_ARGS__)
 
+/* A bolder value may do without being confirmed. */
+#define SHOWN_TO_GIVE " shown to give "
+
 #define COSTS_MAX  3u
 #define MISSES_MAX 3u /* lines about values that miss */
 
@@ -192,13 +195,6 @@ say_kept(GString *out, const QuestionAnswer *answer, const QuestionCase *one,
     say_seeds(out, answer, one, 1);
 }
 
-/* With a given share, a bolder value may do without being confirmed. */
-static const char *
-that_gives(const Question *question)
-{
-    return question->share_given ? " shown to give " : " that gives ";
-}
-
 static const char *
 noun_of(const QuestionAnswer *answer)
 {
@@ -307,6 +303,17 @@ say_change(GString *out, CriterionUnit unit, const QuestionChange *change)
     say_value(out, unit, change->after, change->at_least_after, change->before);
 }
 
+/* Returns true if the rejected @point has the share in the seeds that it ran. */
+static bool
+is_unproven(const QuestionPoint *point)
+{
+    QuestionTally tally = question_answer_tally(point, 0, QUESTION_ANY);
+
+    return tally.barred == 0 && tally.missed > 0 &&
+           tally.judged - tally.missed >=
+               point->answer->question->share * tally.judged - 1e-9;
+}
+
 /* Appends "misses in 3 of 20 seeds". */
 static void
 say_misses(GString *out, const QuestionPoint *point)
@@ -317,7 +324,11 @@ say_misses(GString *out, const QuestionPoint *point)
         SAY(out, "violates a check in %u of %u seeds", tally.failed,
             tally.runs);
     } else if (tally.crossed > 0) {
-        SAY(out, "misses in %u of %u seeds", tally.crossed, tally.judged);
+        SAY(out,
+            is_unproven(point)
+                ? "is too close to call (it misses in %u of %u seeds)"
+                : "misses in %u of %u seeds",
+            tally.crossed, tally.judged);
         if (tally.open > 0) {
             SAY(out, ", of which %u could not be measured", tally.open);
         }
@@ -401,7 +412,7 @@ say_found(GString *out, const QuestionAnswer *answer, const QuestionCase *one)
 
     if (question->sign == 0 && equal == 1) {
         SAY(out, "the only %s", noun_of(answer));
-        say_demand(out, answer, that_gives(question));
+        say_demand(out, answer, SHOWN_TO_GIVE);
         SAY(out, " is %s: it does so in ", label);
         say_seeds(out, answer, one, 1);
     } else if (question->sign == 0) {
@@ -417,7 +428,7 @@ say_found(GString *out, const QuestionAnswer *answer, const QuestionCase *one)
     } else if (question->goal == NULL) {
         SAY(out, "the %s %s%s", end, noun_of(answer),
             question->vary.is_range ? "" : " in the list");
-        say_demand(out, answer, that_gives(question));
+        say_demand(out, answer, SHOWN_TO_GIVE);
         SAY(out, " is %s: it does so in ", label);
         say_seeds(out, answer, one, 1);
         if (one->best->index != 0 || question->sign > 0) {
@@ -591,12 +602,17 @@ say_cases(GString *out, const QuestionAnswer *answer)
 
         if (one->outcome == QUESTION_FOUND) {
             say_choice(choice, answer, one);
+            if (answer->question->goal != NULL &&
+                !answer->question->vary.is_range &&
+                count_chosen(answer, one) > 1) {
+                g_string_append(choice, " (a tie)");
+            }
         } else {
             g_string_append(choice,
                             one->outcome == QUESTION_NONE ? "none" : "unknown");
         }
         if (g_string_equal(choice, before)) {
-            SAY(out, " or %s", name);
+            SAY(out, " and with %s", name);
         } else {
             say_glue(out, i, answer->case_count, ", and ");
             SAY(out, "%s with %s", choice->str, name);
@@ -630,7 +646,7 @@ question_words_title(const QuestionAnswer *answer)
     } else {
         SAY(out, "the %s%s%s", question->sign != 0 ? end : "",
             question->sign != 0 ? " " : "", noun_of(answer));
-        say_demand(out, answer, that_gives(question));
+        say_demand(out, answer, SHOWN_TO_GIVE);
         g_string_append(out, " is ");
         say_cases(out, answer);
     }
@@ -730,9 +746,7 @@ say_evidence(GString *out, const QuestionAnswer *answer,
             all.runs);
     } else if (all.missed == 0 && !point->chosen) {
         SAY(out, "%stoo few seeds have what the question measures", glue);
-    } else if (!point->chosen && all.barred == 0 &&
-               all.judged - all.missed >=
-                   answer->question->share * all.judged) {
+    } else if (!point->chosen && is_unproven(point)) {
         SAY(out, "; that is too close to prove a share of %g %%",
             100 * answer->question->share);
     }

@@ -40,7 +40,7 @@ range='vary: {nodes.config.x: {from: 10, to: 1000}}'
 scenario 'metric("late", x * y); metric("cost", x, {better = "less"}); metric("plain", x)' \
     "$range" 'each: {nodes.config.y: [1, 10, 1000]}' 'want: highest' 'limits: [late <= 437]'
 ask 0
-says '^With y = 1, the highest x that gives late ≤ 437 is 420: it does so in all 80 new seeds, while 440 misses in 26 of 26 seeds\.$'
+says '^With y = 1, the highest x shown to give late ≤ 437 is 420: it does so in all 80 new seeds, while 440 misses in 26 of 26 seeds\.$'
 says '^With 440, 26 of 26 seeds break the limit late ≤ 437 \(median 440, worst 440\)\.$'
 says '^Against 10, 420 is worse in cost \(420 against 10\); these are means of 26 seeds\.$'
 says '^With y = 10, the highest x .* is 42: '
@@ -66,10 +66,10 @@ says '^Even the highest x of the range, 1000, gives late ≤ 5000 in all 80 new 
 # Values beyond one that missed are no answer, but a valley is.
 scenario 'metric("bad", (x >= 100 and x <= 300) and 1 or 0)' "$range" 'want: highest' 'limits: [bad <= 0]'
 ask 0
-says '^The highest x that gives no bad is 95: .*, while 100 misses .* \(beyond that gap, 1000 passes again\)\.$'
+says '^The highest x shown to give no bad is 95: .*, while 100 misses .* \(beyond that gap, 1000 passes again\)\.$'
 scenario 'metric("off", math.abs(x - 70))' "$range" 'want: lowest' 'limits: [off <= 6]'
 ask 0
-says '^The lowest x that gives off ≤ 6 is 65: '
+says '^The lowest x shown to give off ≤ 6 is 65: '
 ask 0 --set 'question.want=lowest off'
 says '^The best x is 70: it minimises off \(0 on average\), subject to off ≤ 6 '
 
@@ -121,9 +121,9 @@ sql o "$runs" | cmp - one.runs
 # New words need no new runs.
 echo '  names: {bad: trouble}' >>s.yaml
 expect 0 "$seedbed" ask s.yaml --out o --resume
-says 'gives trouble'
+says 'give trouble'
 says '^  this sweep  0 runs'
-grep -q 'gives trouble' o/report.html || fail "the page has the old words"
+grep -q 'give trouble' o/report.html || fail "the page has the old words"
 
 # A cluster that has not recovered when the run ends has missed the limit.
 cat >s.yaml <<'END'
@@ -172,7 +172,7 @@ ask 0 --set 'question.vary={nodes.config.x: [1, 3, 2]}'
 says '^The best x is 1: '
 says '^From 2 to 1, the wait changes on average by between -'
 ask 0 --set 'question.each={nodes.config.y: [1, 2]}'
-grep -q 'The best design is new with y = 1 or y = 2, to minimise the wait' o/summary.json || fail "the title repeats its choice"
+grep -q 'The best design is new with y = 1 and with y = 2, to minimise the wait' o/summary.json || fail "the title repeats its choice"
 ask 0 --set 'question.vary={nodes.config.x: [1, 2]}' --set 'question.limits=[wait >= 200, wait <= 50]'
 says '^No x in the list meets the demand for the wait ≤ 50: each one tried misses in 100 % of its seeds\.$'
 says '^Closest in these runs: with 2, '
@@ -229,7 +229,7 @@ shows() {
 scenario 'metric("late_ns", x * 1000000)' "$range" 'want: highest' 'limits: [late_ns <= 437 ms]' \
     "names: {nodes.config.x: \"\`touch pwned\` @x {y}_z\"}"
 ask 0
-shows 'The highest .touch pwned. @x \{y\}_z that .*' limit '437 ms' 420
+shows 'The highest .touch pwned. @x \{y\}_z shown .*' limit '437 ms' 420
 [ ! -e o/pwned ] || fail "a name was run"
 scenario 'metric("wait", 100 * x + math.random(20)); metric("bad", math.random(2) == 1 and x - 1 or 0)' \
     'vary: {today: {nodes.config.x: 2}, new: {}}' 'want: lowest wait' 'limits: [bad <= 0]'
