@@ -10,7 +10,7 @@
 
 static bool needs_metrics(const Criteria *criteria);
 static bool is_met(const Criteria *criteria, unsigned number);
-static bool is_open(const Criteria *criteria, unsigned number);
+static SimTime open_since(const Criteria *criteria, unsigned number);
 static void judge_whole(const Criteria *criteria, const Item *item,
                         CriterionResult *result);
 static void judge_within(const Criteria *criteria, unsigned number,
@@ -64,20 +64,23 @@ is_met(const Criteria *criteria, unsigned number)
     if (one->event == CRITERION_WHOLE_RUN) {
         return measure(criteria, one) >= one->bound;
     }
-    return !is_open(criteria, number) && item->judged + item->empty > 0 &&
-           item->broken == 0;
+    return open_since(criteria, number) == SIM_NEVER &&
+           item->judged + item->empty > 0 && item->broken == 0;
 }
 
-/* Returns true if the criterion has an open obligation. */
-static bool
-is_open(const Criteria *criteria, unsigned number)
+/* Returns when the first open obligation of the criterion began, or
+ * SIM_NEVER. */
+static SimTime
+open_since(const Criteria *criteria, unsigned number)
 {
     for (unsigned i = 0; i < criteria->open->len; i++) {
-        if (g_array_index(criteria->open, Obligation, i).criterion == number) {
-            return true;
+        const Obligation *one = &g_array_index(criteria->open, Obligation, i);
+
+        if (one->criterion == number) {
+            return one->since;
         }
     }
-    return false;
+    return SIM_NEVER;
 }
 
 /* Failures during the start may break a bound, but successes cannot meet one.
@@ -212,18 +215,21 @@ judge_within(const Criteria *criteria, unsigned number, CriterionResult *result)
     const Item *item = &criteria->items[number];
     const Criterion *one = &item->criterion;
     const char *event = strrchr(result->text, ' ') + 1;
+    SimTime since = open_since(criteria, number);
     g_autofree char *often = item->broken > 1
                                  ? g_strdup_printf(" %u of %u times, first",
                                                    item->broken, item->judged)
                                  : g_strdup("");
 
     result->judged = item->judged > 0;
-    result->pending = !result->judged && is_open(criteria, number);
+    result->pending =
+        !result->judged && since != SIM_NEVER &&
+        criteria->now - since >= MIN(one->within, criteria->now) / 2;
     if (!result->judged) {
         g_strlcpy(result->lacks,
                   item->happened == 0 ? "it did not happen"
                   : item->empty > 0   ? "nothing was committed before it"
-                  : is_open(criteria, number)
+                  : since != SIM_NEVER
                       ? "the run ended before the time was up"
                       : "another fault began before the time was up",
                   sizeof(result->lacks));

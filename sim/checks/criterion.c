@@ -131,6 +131,9 @@ parse(const char *text, bool any, Criterion *criterion, GError **error)
                     "a criterion such as availability >= "
                     "99%");
     }
+    if (strpbrk(words->pdata[0], "<=>") != NULL) {
+        return fail(error, words->pdata[0], "spaces around <= or >=");
+    }
     if (!read_subject(words->pdata[0], any, criterion, error)) {
         return false;
     }

@@ -112,7 +112,9 @@ typedef struct CriterionResult {
     /* It was not judged because the run has no data about it. Such a run does
      * not pass. */
     bool no_data;
-    bool pending; /* it was not judged because the run ended too soon */
+    /* The run ended before the time was up, but it had waited for half of that
+     * time or of the run. */
+    bool pending;
     bool at_least;
     /* About the whole run: the measured value and the bound. About a time after
      * an event: the longest time until the condition was true, and the time

@@ -184,10 +184,10 @@ read_seeds(Question *question, ScenarioReader *reader, const YamlNode *node)
     return !given || share == 1 ||
            statistics_share(seeds, seeds, STATISTICS_Z95_ONE_SIDE).low >=
                question->share ||
-           scenario_read_refuse(reader, scenario_read_find(node, "share"),
-                                false, "share",
-                                "found more than question.seeds can confirm, "
-                                "expected a lower share or more seeds");
+           scenario_read_refuse(
+               reader, scenario_read_find(node, "share"), false, "share",
+               "found more than question.seeds can confirm, "
+               "expected a lower share, or at least 3 / (1 - share) seeds");
 }
 
 unsigned
@@ -203,7 +203,8 @@ question_misses_max(const Question *question, unsigned seeds)
     return misses;
 }
 
-/* A sweep translates its Compose files once. */
+/* Returns false for a key that cannot vary. Those of Compose files cannot,
+ * because a sweep translates them once. */
 static bool
 can_vary(const char *key)
 {

@@ -44,7 +44,7 @@ struct Question {
 };
 
 /* Reads the question in the scenario @tree, which is taken. With @builds, the
- * choice is between two builds. A run checks the limits and the metric. The
+ * choice is between two builds. Only runs check the limits and the metric. The
  * caller owns the result. On an error, returns NULL and sets @error. */
 Question *question_new(YamlTree *tree, bool builds, GError **error);
 /* NULL is allowed. */

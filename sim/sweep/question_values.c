@@ -164,6 +164,7 @@ question_values_list(ScenarioReader *reader, const char *path,
         const YamlNode *item = node->items[i];
         g_autofree char *text = question_values_text(item);
         QuestionValue *value = add_of_key(axis, text);
+        const char *dots = strstr(text, "..");
 
         for (const QuestionValue *other = value - i; other < value; other++) {
             if (g_str_equal(other->text, text)) {
@@ -177,7 +178,8 @@ question_values_list(ScenarioReader *reader, const char *path,
             value->label = g_strdelimit(g_strdup(item->text), "\n\r\t", ' ');
         }
         scalars &= item->kind == YAML_KIND_SCALAR;
-        value->number = quantity_of(text, &type);
+        /* A span such as 150..300 ms has the place of its upper end. */
+        value->number = quantity_of(dots != NULL ? dots + 2 : text, &type);
         first = i == 0 ? type : first;
         value->number = type == first ? value->number : (double)NAN;
     }

@@ -28,17 +28,30 @@ static bool read_values(QuestionAnswer *answer, const SweepTable *table,
 static char *
 words_of(const Question *question, const SweepTable *table, const char *key)
 {
-    const char *setting = strstr(key ?: "", ".config.");
-    /* A setting's name says enough without its group of clients. */
-    g_autofree char *plain = setting != NULL && g_str_has_prefix(key, "clients")
-                                 ? g_strconcat("clients.0", setting, NULL)
-                                 : g_strdup(key);
-
     if (key == NULL) {
         return NULL;
     }
     return g_strdup(question_name(question, key))
-               ?: sweep_key_words(table, plain);
+               ?: sweep_key_words(table, key);
+}
+
+/* Returns "3 nodes" for a @value of `each`. */
+static char *
+words_of_case(const Question *question, const SweepTable *table,
+              const QuestionValue *value)
+{
+    const char *key = question->each.key;
+    const char *name = question_name(question, value->text);
+    g_autofree char *words = words_of(question, table, key);
+    char *count = NULL;
+
+    if (key == NULL || name != NULL) {
+        return g_strdup(name ?: value->label);
+    }
+    if (question_name(question, key) == NULL) {
+        count = sweep_key_words_count(table, key, value->label);
+    }
+    return count ?: g_strconcat(words, " = ", value->label, NULL);
 }
 
 static void
@@ -59,7 +72,6 @@ question_answer_new(const SweepOptions *options, const SweepTable *table,
     answer->question = question;
     answer->first_seed = options->run->seed;
     answer->key_words = words_of(question, table, question->vary.key);
-    answer->each_words = words_of(question, table, question->each.key);
     answer->case_count = question->each.values->len;
     answer->value_count = question->vary.values->len;
     answer->cases = g_new0(QuestionCase, answer->case_count);
@@ -69,6 +81,7 @@ question_answer_new(const SweepOptions *options, const SweepTable *table,
         QuestionCase *one = &answer->cases[i];
 
         one->value = &g_array_index(question->each.values, QuestionValue, i);
+        one->words = words_of_case(question, table, one->value);
         one->points = answer->points + (size_t)i * answer->value_count;
         one->costs = g_array_new(FALSE, FALSE, sizeof(QuestionCost));
         g_array_set_clear_func(one->costs, clear_cost);
@@ -334,6 +347,18 @@ question_answer_tally(const QuestionPoint *point, unsigned from, unsigned limit)
     return tally;
 }
 
+QuestionTally
+question_answer_total(const QuestionPoint *point)
+{
+    return question_answer_tally(point, 0, QUESTION_ANY);
+}
+
+bool
+question_answer_keeps(QuestionTally tally, double share)
+{
+    return tally.judged - tally.missed >= share * tally.judged - 1e-9;
+}
+
 QuestionFigures
 question_answer_figures(const QuestionPoint *point, unsigned from,
                         unsigned measure)
@@ -562,6 +587,7 @@ question_answer_free(QuestionAnswer *answer)
     }
     for (unsigned i = 0; i < answer->case_count; i++) {
         g_array_unref(answer->cases[i].costs);
+        g_free(answer->cases[i].words);
     }
     for (unsigned i = 0; i < G_N_ELEMENTS(answer->measures); i++) {
         g_free(answer->measures[i].title);
@@ -569,6 +595,5 @@ question_answer_free(QuestionAnswer *answer)
     g_free(answer->cases);
     g_free(answer->points);
     g_free(answer->key_words);
-    g_free(answer->each_words);
     g_free(answer);
 }

@@ -67,7 +67,7 @@ typedef struct QuestionTally {
     unsigned open;    /* those of them that have no value beyond a limit */
     unsigned failed, unknown;
     unsigned barred; /* runs that fail, or miss a limit that must always hold */
-    unsigned missed; /* `crossed`; for QUESTION_ANY, any of these three */
+    unsigned missed; /* `crossed`; for QUESTION_ANY, also failed or unknown */
 } QuestionTally;
 
 /* The values of a measure in the runs of a point. */
@@ -111,6 +111,7 @@ typedef enum QuestionOutcome {
 /* The answer for one value of `each`. */
 typedef struct QuestionCase {
     const QuestionValue *value;
+    char *words;           /* "3 nodes"; "" without `each` */
     QuestionPoint *points; /* one for each value; part of the answer's */
     QuestionOutcome outcome;
     QuestionPoint *best;     /* the answer, or the closest one; may be NULL */
@@ -123,7 +124,7 @@ typedef struct QuestionCase {
 typedef struct QuestionAnswer {
     const Question *question; /* borrowed */
     uint64_t first_seed;
-    char *key_words, *each_words; /* NULL for designs and builds */
+    char *key_words; /* NULL for designs and builds */
     QuestionMeasure measures[QUESTION_MEASURES];
     bool identical; /* the varied key has changed nothing in any run */
     QuestionCase *cases;
@@ -144,7 +145,7 @@ G_DEFINE_AUTOPTR_CLEANUP_FUNC(QuestionAnswer, question_answer_free)
 bool question_answer_costs(QuestionAnswer *answer, const SweepTable *table,
                            GError **error);
 
-/* Returns a run of @point, which is not `there` if it is missing. */
+/* Returns a run of @point, which is not `stored` if it is missing. */
 QuestionRun *question_answer_run(QuestionPoint *point, unsigned seed);
 /* Returns the reading of a run of @point, with the value NAN if it does not
  * count. Metrics are compared in equally many new seeds, even if the limits of
@@ -157,6 +158,10 @@ QuestionTally question_answer_tally(const QuestionPoint *point, unsigned from,
                                     unsigned limit);
 QuestionFigures question_answer_figures(const QuestionPoint *point,
                                         unsigned from, unsigned measure);
+/* Returns the tally of all used runs of @point, for all limits. */
+QuestionTally question_answer_total(const QuestionPoint *point);
+/* Returns true if at least this @share of the judged runs of @tally hold. */
+bool question_answer_keeps(QuestionTally tally, double share);
 /* Returns the first seed of @point that counts for @measure: the first new one.
  * For a limit, a value that was not chosen counts all its seeds. */
 unsigned question_answer_shown(const QuestionPoint *point, unsigned measure);

@@ -15,7 +15,7 @@ static void
 add_point(JsonBuilder *json, const QuestionAnswer *answer,
           const QuestionPoint *point)
 {
-    QuestionTally all = question_answer_tally(point, 0, QUESTION_ANY);
+    QuestionTally all = question_answer_total(point);
     g_autofree char *fresh = g_strdup_printf(
         "%" G_GUINT64_FORMAT, answer->first_seed + point->first_new);
 
@@ -117,8 +117,9 @@ add_row(GString *csv, const QuestionAnswer *answer, const QuestionCase *one,
     add_text(csv, point->value->text);
     add_text(csv, goal ? question->keys->want
                        : question->keys->limits.lines[measure]);
-    g_string_append_printf(csv, "%d,%u,%u,%d", point->chosen, tally.runs,
-                           tally.missed, figures.at_least);
+    g_string_append_printf(csv, "%d,%u,%u,%d", point->chosen,
+                           goal ? figures.count : tally.runs, tally.missed,
+                           figures.at_least);
     for (unsigned i = 0; i < G_N_ELEMENTS(numbers); i++) {
         g_string_append_printf(csv, isnan(numbers[i]) ? "," : ",%.12g",
                                numbers[i]);

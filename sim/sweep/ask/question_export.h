@@ -11,7 +11,7 @@
 QuestionAnswer *question_export_summary(SweepSummary *summary,
                                         const SweepTable *table,
                                         GError **error);
-/* Writes the numbers of the picture as answer.csv into @folder. On an error,
+/* Writes the figures of each value as answer.csv into @folder. On an error,
  * returns false and sets @error. */
 bool question_export_csv(const QuestionAnswer *answer, const char *folder,
                          GError **error);

@@ -6,7 +6,7 @@
 
 #include "sim/sweep/ask/question_answer.h"
 
-/* Only a limit that decides the answer gets the last one. */
+/* The fourth panel is only for a limit that decides the answer. */
 #define PANELS_MAX 4u
 
 typedef enum PanelKind {

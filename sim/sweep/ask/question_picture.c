@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The title is the answer. Below it, the goal and each limit have a panel. A
+/* The title is the answer. Below it, the goal and the limits have panels. A
  * scale of values runs from left to right. Other values are rows, so that their
  * names have room. Both layouts share the code, in terms of a place along the
  * values and one along the measure, each from 0 to 1. */
@@ -62,7 +62,7 @@ along_values(const Picture *picture, unsigned value, unsigned in_case)
     double low = answer->points[0].value->number;
     double high = answer->points[answer->value_count - 1].value->number;
     double at = answer->points[value].value->number;
-    double start = 0.04 + 0.005 * in_case;
+    double start = 0.04 + 0.003 * (in_case - (answer->case_count - 1) / 2.0);
 
     if (picture->panels.rows) {
         return (value + 0.1 + 0.8 * (in_case + 0.5) / answer->case_count) /
@@ -359,7 +359,7 @@ draw_case(Picture *picture, const Panel *panel, unsigned number)
             question_panels_marks(&picture->panels, panel, point);
         double at = along_values(picture, i, number);
         double middle[2] = {at, along_measure(panel, marks.middle)};
-        QuestionTally tally = question_answer_tally(point, 0, QUESTION_ANY);
+        QuestionTally tally = question_answer_total(point);
         unsigned lower_bounds = 0;
         double hollow = 0;
 
@@ -481,7 +481,8 @@ heading_of(const Picture *picture, const Panel *panel)
         return g_strconcat(measure->title,
                            panel->logarithmic ? " (log scale)" : "", NULL);
     }
-    if (measure->bound == 0 && measure->metric != NULL) {
+    if (panel->measure == QUESTION_GOAL ||
+        (measure->bound == 0 && measure->metric != NULL)) {
         return g_strconcat("seeds with ", measure->title, NULL);
     }
     limit = question_words_limit(answer, panel->measure);
@@ -564,7 +565,7 @@ write_head(const Picture *picture)
     }
     for (unsigned i = 0; answer->case_count > 1 && i < answer->case_count;
          i++) {
-        g_autofree char *name = question_words_case(answer, &answer->cases[i]);
+        const char *name = answer->cases[i].words;
         double own = canvas_width(CANVAS_PLAIN, name) + 40;
 
         if (i == 0 || x + own > CANVAS_WIDTH) {

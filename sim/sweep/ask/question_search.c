@@ -114,7 +114,7 @@ probe(Search *search, QuestionPoint *point, bool all)
     }
     for (unsigned seeds = all ? most : FIRST_SEEDS;
          use(search, point, 0, seeds); seeds = MIN(3 * seeds, most)) {
-        QuestionTally tally = question_answer_tally(point, 0, QUESTION_ANY);
+        QuestionTally tally = question_answer_total(point);
         unsigned held = tally.judged - tally.missed;
         /* New seeds decide on a value that may have the share. */
         double share =
@@ -155,7 +155,7 @@ is_measured(Search *search)
 
         for (int i = 0; i < search->count; i++) {
             const QuestionPoint *point = &search->points[i];
-            QuestionTally tally = question_answer_tally(point, 0, QUESTION_ANY);
+            QuestionTally tally = question_answer_total(point);
 
             values += question_answer_figures(point, 0, number).count;
             passed += tally.runs - tally.failed - tally.unknown;
@@ -187,11 +187,12 @@ static bool
 lacks_verdicts(const Search *search)
 {
     for (int i = 0; i < search->count; i++) {
-        QuestionTally tally =
-            question_answer_tally(&search->points[i], 0, QUESTION_ANY);
+        QuestionTally tally = question_answer_total(&search->points[i]);
 
+        tally.judged = tally.runs;
+        tally.missed = tally.crossed;
         if (tally.unknown > 0 && tally.barred == 0 &&
-            tally.crossed <= (1 - search->question->share) * tally.runs) {
+            question_answer_keeps(tally, search->question->share)) {
             return true;
         }
     }
@@ -328,7 +329,7 @@ choose(const Search *search, const QuestionPoint *but)
 static double
 distance_of(const Search *search, const QuestionPoint *point)
 {
-    QuestionTally tally = question_answer_tally(point, 0, QUESTION_ANY);
+    QuestionTally tally = question_answer_total(point);
     double distance = (double)(tally.failed + tally.unknown) / tally.runs;
 
     for (unsigned i = 0; i < search->question->limit_count; i++) {
@@ -364,14 +365,6 @@ closest(const Search *search)
     return best;
 }
 
-static bool
-seems_to_keep_limits(const Search *search, const QuestionPoint *point)
-{
-    QuestionTally tally = question_answer_tally(point, 0, QUESTION_ANY);
-
-    return tally.missed <= (1 - search->question->share) * tally.judged + 1e-9;
-}
-
 /* Returns the farthest value on one @side of @best that seems as good. */
 static QuestionPoint *
 plateau_end(const Search *search, QuestionPoint *best, int side)
@@ -380,7 +373,8 @@ plateau_end(const Search *search, QuestionPoint *best, int side)
 
     for (QuestionPoint *next = beside(search, best, side);
          next != NULL && is_candidate(next) &&
-         seems_to_keep_limits(search, next) &&
+         question_answer_keeps(question_answer_total(next),
+                               search->question->share) &&
          !is_clearly_worse(search, next, best);
          next = beside(search, next, side)) {
         end = next;
@@ -485,7 +479,7 @@ is_rival(const Search *search, QuestionPoint *best, const QuestionPoint *point)
     }
     rival = plateau_end(search, best, side);
     rival = rival != best ? rival : beside(search, best, side);
-    return rival != NULL && point == rival && rival->eligible;
+    return point == rival && rival->eligible;
 }
 
 /* Runs the new seeds of @point, until they show its share or cannot show it any

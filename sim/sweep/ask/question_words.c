@@ -7,7 +7,7 @@
 
 #define SAY(out, ...) g_string_append_printf(out, __VA_ARGS__)
 
-/* A bolder value may do without being confirmed. */
+/* The wording is cautious, because an unconfirmed value may keep the limits. */
 #define SHOWN_TO_GIVE " shown to give "
 
 #define COSTS_MAX  3u
@@ -80,22 +80,6 @@ say_glue(GString *out, unsigned at, unsigned count, const char *last)
     if (at > 0) {
         g_string_append(out, at + 1 == count ? last : ", ");
     }
-}
-
-char *
-question_words_case(const QuestionAnswer *answer, const QuestionCase *one)
-{
-    const char *key = answer->question->each.key, *words = answer->each_words;
-    const char *name = question_name(answer->question, one->value->text);
-
-    if (key == NULL || name != NULL) {
-        return g_strdup(name ?: one->value->label);
-    }
-    if (g_str_equal(key, "nodes.count") &&
-        question_name(answer->question, key) == NULL) {
-        return g_strconcat(one->value->label, " nodes", NULL);
-    }
-    return g_strconcat(words, " = ", one->value->label, NULL);
 }
 
 char *
@@ -201,6 +185,21 @@ noun_of(const QuestionAnswer *answer)
     return answer->key_words ?: answer->question->builds ? "build" : "design";
 }
 
+/* Values that are no numbers have only the order of their list. */
+static const char *
+end_of(const QuestionAnswer *answer)
+{
+    bool numbers = true, up = answer->question->sign > 0;
+
+    for (unsigned i = 0; i < answer->value_count; i++) {
+        numbers &= answer->points[i].value->number >= 0;
+    }
+    if (numbers) {
+        return up ? "highest" : "lowest";
+    }
+    return up ? "last" : "first";
+}
+
 static unsigned
 count_chosen(const QuestionAnswer *answer, const QuestionCase *one)
 {
@@ -247,7 +246,10 @@ say_choice(GString *out, const QuestionAnswer *answer, const QuestionCase *one)
             say_glue(out, at, count, " or ");
             g_string_append(out, point->label);
             if (is_at_end(answer, point)) {
-                SAY(out, " (the %s tried)", i == 0 ? "lowest" : "highest");
+                SAY(out, " (the %s tried)",
+                    answer->question->goal == NULL ? end_of(answer)
+                    : i == 0                       ? "lowest"
+                                                   : "highest");
             }
         } else if (at == 0) {
             g_string_append(out, point->label);
@@ -284,6 +286,10 @@ say_goal(GString *out, const QuestionAnswer *answer, const QuestionPoint *point)
         question_answer_figures(point, point->first_new, QUESTION_GOAL);
 
     say_figures(out, &answer->measures[QUESTION_GOAL], &figures);
+    if (figures.count < answer->question->confirm_seeds &&
+        point->first_new > 0) {
+        SAY(out, "; only %u seeds have a value", figures.count);
+    }
 }
 
 /* Appends " by 8 %, from 45 s to 41 s". */
@@ -307,18 +313,17 @@ say_change(GString *out, CriterionUnit unit, const QuestionChange *change)
 static bool
 is_unproven(const QuestionPoint *point)
 {
-    QuestionTally tally = question_answer_tally(point, 0, QUESTION_ANY);
+    QuestionTally tally = question_answer_total(point);
 
     return tally.barred == 0 && tally.missed > 0 &&
-           tally.judged - tally.missed >=
-               point->answer->question->share * tally.judged - 1e-9;
+           question_answer_keeps(tally, point->answer->question->share);
 }
 
 /* Appends "misses in 3 of 20 seeds". */
 static void
 say_misses(GString *out, const QuestionPoint *point)
 {
-    QuestionTally tally = question_answer_tally(point, 0, QUESTION_ANY);
+    QuestionTally tally = question_answer_total(point);
 
     if (tally.failed > 0) {
         SAY(out, "violates a check in %u of %u seeds", tally.failed,
@@ -406,7 +411,7 @@ static void
 say_found(GString *out, const QuestionAnswer *answer, const QuestionCase *one)
 {
     const Question *question = answer->question;
-    const char *end = question->sign > 0 ? "highest" : "lowest";
+    const char *end = end_of(answer);
     const char *label = one->best->label;
     unsigned equal = question->vary.is_range ? 1 : count_chosen(answer, one);
 
@@ -456,16 +461,19 @@ say_found(GString *out, const QuestionAnswer *answer, const QuestionCase *one)
     }
 }
 
-/* Returns why some run of @point has no value of @measure, or NULL. */
+/* Returns why some run of @point has no value of @measure, or NULL. With
+ * @missed, only runs that count as a miss are asked. */
 static const char *
-reason_of(const QuestionPoint *point, unsigned measure)
+reason_of(const QuestionPoint *point, unsigned measure, bool missed)
 {
     const char *reason = NULL;
 
     for (unsigned i = 0; reason == NULL && i < point->runs->len; i++) {
         const QuestionRun *run = &g_array_index(point->runs, QuestionRun, i);
 
-        reason = run->used ? run->readings[measure].reason : NULL;
+        if (run->used && (run->readings[measure].missed || !missed)) {
+            reason = run->readings[measure].reason;
+        }
     }
     return reason;
 }
@@ -477,7 +485,7 @@ say_unmeasured(GString *out, const QuestionAnswer *answer,
     const char *reason = NULL;
 
     for (unsigned i = 0; reason == NULL && i < answer->value_count; i++) {
-        reason = reason_of(&one->points[i], one->unmeasured);
+        reason = reason_of(&one->points[i], one->unmeasured, false);
     }
     SAY(out, "there is no answer, because no run has measured %s: %s",
         answer->measures[one->unmeasured].title,
@@ -494,9 +502,8 @@ unmet_limit(const QuestionAnswer *answer, const QuestionCase *one)
         for (unsigned k = 0; k < answer->value_count; k++) {
             QuestionTally tally = question_answer_tally(&one->points[k], 0, i);
 
-            all &=
-                !one->points[k].tried ||
-                tally.missed > (1 - answer->measures[i].share) * tally.judged;
+            all &= !one->points[k].tried ||
+                   !question_answer_keeps(tally, answer->measures[i].share);
         }
         if (all) {
             return i;
@@ -597,7 +604,7 @@ say_cases(GString *out, const QuestionAnswer *answer)
 
     for (unsigned i = 0; i < answer->case_count; i++) {
         const QuestionCase *one = &answer->cases[i];
-        g_autofree char *name = question_words_case(answer, one);
+        const char *name = one->words;
         g_autoptr(GString) choice = g_string_new(NULL);
 
         if (one->outcome == QUESTION_FOUND) {
@@ -625,7 +632,7 @@ char *
 question_words_title(const QuestionAnswer *answer)
 {
     const Question *question = answer->question;
-    const char *end = question->sign > 0 ? "highest" : "lowest";
+    const char *end = end_of(answer);
     GString *out = g_string_new(NULL);
     unsigned found = 0, answered = 0;
 
@@ -669,7 +676,7 @@ question_words_violations(const QuestionAnswer *answer)
     for (const QuestionPoint *point = answer->points;
          point < answer->points_end; point++) {
         const char *label = point->label;
-        QuestionTally tally = question_answer_tally(point, 0, QUESTION_ANY);
+        QuestionTally tally = question_answer_total(point);
 
         for (unsigned k = 0; signature == NULL && k < point->runs->len; k++) {
             signature = g_array_index(point->runs, QuestionRun, k).failure;
@@ -730,7 +737,8 @@ say_evidence(GString *out, const QuestionAnswer *answer,
         }
         glue = "; ";
         if (tally.open > 0) {
-            SAY(out, " (in %u of them, %s)", tally.open, reason_of(point, i));
+            SAY(out, " (in %u of them, %s)", tally.open,
+                reason_of(point, i, true));
         } else if (isfinite(figures.median) && bound > 0) {
             g_string_append(out, " (median ");
             say_value(out, measure->unit, figures.median,
@@ -831,15 +839,13 @@ say_comparison(GString *out, const QuestionAnswer *answer,
 char *
 question_words_pile_up(const QuestionAnswer *answer, const QuestionCase *one)
 {
-    g_autofree char *name = question_words_case(answer, one);
-
     if (one->piled_up == 0) {
         return NULL;
     }
     return g_strdup_printf(
         "With %s%s%s, work piles up in %u of %u seeds, so a longer load may "
         "give another answer.",
-        one->best->label, answer->case_count > 1 ? " and " : "", name,
+        one->best->label, answer->case_count > 1 ? " and " : "", one->words,
         one->piled_up, answer->question->confirm_seeds);
 }
 
@@ -852,9 +858,7 @@ add_case(GArray *lines, const QuestionAnswer *answer, const QuestionCase *one)
     unsigned misses = 0;
 
     if (answer->case_count > 1) {
-        g_autofree char *name = question_words_case(answer, one);
-
-        SAY(text, "with %s, ", name);
+        SAY(text, "with %s, ", one->words);
     }
     say_decision(text, answer, one);
     add_line(lines, "decision", text);
@@ -865,13 +869,13 @@ add_case(GArray *lines, const QuestionAnswer *answer, const QuestionCase *one)
         return;
     }
     if (answer->question->limit_count > 0 &&
-        question_answer_tally(one->best, 0, QUESTION_ANY).failed == 0) {
+        question_answer_total(one->best).failed == 0) {
         g_string_append(text,
                         one->best->chosen ? "" : "closest in these runs: ");
         say_evidence(text, answer, one->best);
         add_line(lines, "evidence", text);
     }
-    /* In a range, only the neighbours of the answer are of interest. */
+    /* On a scale, only the neighbours of the answer are of interest. */
     for (int side = -1; side <= 1 && (one->outcome == QUESTION_FOUND ||
                                       !answer->question->vary.is_scale);
          side += 2) {
@@ -880,8 +884,7 @@ add_case(GArray *lines, const QuestionAnswer *answer, const QuestionCase *one)
              i += side) {
             const QuestionPoint *point = &one->points[i];
 
-            if (point->rejected &&
-                question_answer_tally(point, 0, QUESTION_ANY).failed == 0) {
+            if (point->rejected && question_answer_total(point).failed == 0) {
                 say_evidence(text, answer, point);
                 add_line(lines, "missed", text);
                 misses++;

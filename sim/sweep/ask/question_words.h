@@ -14,9 +14,6 @@ char *question_words_title(const QuestionAnswer *answer);
 /* Returns the sentence about violations, or NULL if no run has one. */
 char *question_words_violations(const QuestionAnswer *answer);
 
-/* Returns "3 nodes" for a case. */
-char *question_words_case(const QuestionAnswer *answer,
-                          const QuestionCase *one);
 /* Returns "p99 latency ≤ 50 ms" for the limit @number. */
 char *question_words_limit(const QuestionAnswer *answer, unsigned number);
 /* Returns @value with all its digits, and its unit. */

@@ -59,7 +59,7 @@ sweep_table_same_as(Results *results, unsigned variant)
         "  seed FROM runs WHERE variant = other.variant)) AND NOT EXISTS"
         "  (SELECT 1 FROM runs AS a JOIN runs AS b ON b.seed = a.seed AND"
         "  b.variant = other.variant WHERE a.variant = %u AND (a.events = 0 OR"
-        "  a.digest IS NOT b.digest OR (%s) <> (%s)))",
+        "  a.digest IS NOT b.digest OR (%s) IS NOT (%s)))",
         variant, variant, variant, listed ? results_column(list, 0) : "0",
         listed ? results_column(list, 1) : "1");
     uint64_t first = 0;

@@ -136,6 +136,9 @@ END
 ask 0
 says ' is 3: '
 says '^With 2, 8 of 8 seeds break .*the run ended before the time was up'
+# A crash just before the end shows nothing.
+ask 2 --set 'faults.timed.0.at=2990 ms'
+says '^There is no answer, because no run has measured .*the run ended'
 
 # A limit may hold only because the load ends.
 cat >s.yaml <<'END'
@@ -179,6 +182,18 @@ says '^Closest in these runs: with 2, '
 ask 0 --set question.vary=null --set 'question.limits=[wait <= 250]' --set question.seeds=8 --against "$seedbed"
 says '^Neither build is clearly better .* both give the wait ≤ 250 in all 8 new seeds\.$'
 
+scenario 'metric("late", tonumber(tostring(config.span):match("%d+")))' \
+    'vary: {nodes.config.span: [30..60 ms, 10..20 ms, 2..3 s]}' 'want: highest' 'limits: [late >= 5]' 'seeds: 8'
+ask 0
+says '^The highest span in the list .* is 30\.\.60 ms: '
+ask 0 --set 'question.vary={b: {nodes.config.span: 9}, a: {nodes.config.span: 1}}'
+says '^The last design in the list .* is b: '
+scenario 'if x == 1 or math.random(4) == 1 then metric("late", 5 - x) end' \
+    'vary: {nodes.config.x: [1, 2]}' 'want: lowest late'
+ask 0
+says '; only [0-9]+ seeds have a value'
+says_not 'changed nothing'
+
 # A violation is said first, and is not recommended, whatever the share.
 scenario 'metric("late", 1); sleep("1 ms"); assert(x < 200 or math.random(2) > 1)' \
     "$range" 'want: highest' 'limits: [late <= 5]' 'share: 50%'
@@ -205,6 +220,7 @@ refused 'want=lowest no-such.metric' 'expected a metric of'
 refused 'want=null' 'expected one for a range'
 refused 'limits=null' 'expected a limit'
 refused 'limits=[throughput > 5]' 'expected >= or <='
+refused 'limits=[late<=5]' 'expected spaces'
 refused 'vary=null' 'expected it or --against'
 refused 'vary={nodes.cuont: [1, 2]}' 'unknown key'
 refused 'vary={nodes.count: {from: 0, to: 9}}' 'nodes.count'
@@ -238,6 +254,7 @@ shows today new 'change against today' '−[0-9.]+ \(−4[678] %\)' 'seeds with 
     'Simulated with 80 to 106 seeds .*'
 ask 0 --set 'question.limits=[bad <= 0]' --set 'question.vary={a: {}, b: {nodes.config.y: 2}}'
 shows 'The limit “no bad” holds in 212 of 212 runs of all values\.'
+ask 2 --set 'question.want=lowest misspelt' --set question.limits=null
 
 # Runs that continue from a shared start judge the limits, too.
 requires_commands
