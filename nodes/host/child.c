@@ -16,6 +16,7 @@
 
 #include "nodes/host/child_setup.h"
 #include "nodes/host/fatal.h"
+#include "nodes/host/line_counts.h"
 #include "nodes/host/printed.h"
 #include "nodes/host/transport.h"
 
@@ -144,6 +145,7 @@ shake_hands(Child *child, ChildSetup find)
     ready.ring =
         fd >= 0 && setup->ring_size <= RING_SIZE_MAX &&
         ring_map(&child->transport.ring, fd, (uint32_t)setup->ring_size, 1);
+    ready.needs_bye = line_counts_exist();
     child->out.size = 0;
     control_put_ready(&child->out, &ready);
     said = transport_send(&child->transport, CONTROL_READY, &child->out, true,

@@ -78,7 +78,7 @@ typedef struct ControlSetup {
 
 typedef struct ControlReady {
     char error[256]; /* empty: all is well */
-    bool ring;
+    bool ring, needs_bye;
 } ControlReady;
 
 /* The inputs of a request. Initialise it with zeros. It can be used again. Free

@@ -214,6 +214,7 @@ control_put_ready(Wire *out, const ControlReady *ready)
 {
     wire_put_text(out, 1, ready->error);
     wire_put_u64(out, 2, ready->ring);
+    wire_put_u64(out, 3, ready->needs_bye);
 }
 
 bool
@@ -235,6 +236,9 @@ control_get_ready(Slice message, ControlReady *ready, ControlError *error)
             break;
         case VARINT(2):
             ready->ring = reader.value != 0;
+            break;
+        case VARINT(3):
+            ready->needs_bye = reader.value != 0;
             break;
         default:
             return refuse(error, "ready", "an unknown field");

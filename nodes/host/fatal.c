@@ -16,6 +16,8 @@
 
 #include <glib.h>
 
+#include "nodes/host/line_counts.h"
+
 #define STACK_SIZE ((size_t)64 * 1024)
 #define FRAMES_MAX 32
 /* A sane request has at most this size, plus twice that of the process. */
@@ -204,6 +206,11 @@ on_signal(int signal)
 {
     if (__atomic_exchange_n(&entered, 1, __ATOMIC_SEQ_CST) == 0) {
         report_fatal(signal);
+        if (line_counts_exist()) {
+            /* The crash may have left a lock of malloc() taken. */
+            alarm(1);
+            line_counts_write();
+        }
     }
     raise(signal);
 }

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "nodes/broker/broker_program.h"
+#include "nodes/host/line_counts.h"
 #include "nodes/membership/cluster/roster_program.h"
 #include "nodes/services/counter/raft_counter.h"
 #include "nodes/examples/echo/echo.h"
@@ -178,6 +179,7 @@ load(const char *path, const char *advice, char *error, size_t error_size)
                  "%s: its program has no name, make, step or free", path);
     } else {
         g_module_make_resident(module);
+        line_counts_watch(path);
         return program;
     }
     g_module_close(module);

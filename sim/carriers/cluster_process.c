@@ -348,6 +348,7 @@ shake_hands(Process *process, const NodeSetup *setup, GError **error)
         process_kill(&process->carrier);
         return false;
     }
+    process->needs_bye = ready.needs_bye;
     transport->ring_used = ready.ring && transport->ring.memory != NULL;
     if (process->config.placement != NULL) {
         process->placed =
@@ -430,7 +431,10 @@ process_kill(Carrier *carrier)
 {
     Process *process = (Process *)carrier;
 
-    if (process->pid > 0) {
+    if (process->pid > 0 && process->needs_bye) {
+        process_watch(process);
+        process_goodbye(process);
+    } else if (process->pid > 0) {
         process_end(process);
     }
 }

@@ -17,6 +17,7 @@
 
 #include "config.h"
 #include "nodes/host/fatal.h"
+#include "nodes/host/line_counts.h"
 #include "sim/carriers/death_cause.h"
 #include "sim/carriers/diversion.h"
 #include "sim/util/heap.h"
@@ -163,6 +164,7 @@ void
 crash_box_return(int status)
 {
     fflush(NULL);
+    line_counts_write();
     crash_slot->returned = true;
     _exit(status);
 }

@@ -216,6 +216,7 @@ process_end(Process *process)
         }
     }
     process->pid = 0;
+    process->needs_bye = false;
     if (process->config.placement != NULL) {
         placement_remove(process->config.placement, &process->placed);
     }

@@ -18,6 +18,7 @@ typedef struct Process {
     const char *file; /* that is started: `binary`, or its pinned copy */
     pid_t pid;        /* 0: not running */
     bool debugged;    /* it is a child of gdb, which also ends it */
+    bool needs_bye;   /* as in ControlReady */
     Placed placed;    /* in config.placement, if there is one */
     Transport transport;
     Wire out;

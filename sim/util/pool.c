@@ -17,6 +17,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "nodes/host/line_counts.h"
 #include "sim/util/real_clock.h"
 
 #define NS_PER_S  1000000000u
@@ -89,6 +90,7 @@ run_job(int pipe, pid_t parent, PoolWork work, void *data)
     }
     work(data, reply);
     fflush(NULL);
+    line_counts_write();
     trailer = (Trailer){real_clock_charged(), reply->len};
     _exit(write_all(pipe, reply->data, reply->len) &&
                   write_all(pipe, (const guint8 *)&trailer, sizeof trailer)

@@ -7,7 +7,7 @@ SHELL_TESTS += %D%/test_crash.sh
 SHELL_TESTS += %D%/test_death_cause.sh
 SHELL_TESTS += %D%/test_old_node.sh
 SLOW_TESTS += %D%/test_large_input.sh
-SLOW_TESTS += %D%/test_sanitized_nodes.sh
+SLOW_TESTS += %D%/test_sanitized_nodes.sh %D%/test_line_counts.sh
 SLOW_TESTS += %D%/test_printed.sh
 
 %C%_test_cluster_process_SOURCES = %D%/test_cluster_process.c \
