@@ -3,6 +3,7 @@
  * that time. */
 #include "sim/checks/catch_up.h"
 
+#include "sim/engine/world_holds.h"
 #include "sim/scenario/scenario_command.h"
 
 #define GRAIN (10 * SIM_MS)
@@ -52,7 +53,8 @@ has_log(const CatchUp *catch_up, NodeId id)
 }
 
 bool
-catch_up_lag(const CatchUp *catch_up, SimTime before, CatchUpLag *lag)
+catch_up_lag(const CatchUp *catch_up, const World *world, SimTime before,
+             CatchUpLag *lag)
 {
     const Step *step = NULL;
 
@@ -67,7 +69,8 @@ catch_up_lag(const CatchUp *catch_up, SimTime before, CatchUpLag *lag)
         const ClusterNode *node = &catch_up->view->nodes[id];
 
         if (cluster_view_replicates(catch_up->view, id, step->index) &&
-            node->applied < step->index && has_log(catch_up, id)) {
+            node->applied < step->index && has_log(catch_up, id) &&
+            (world == NULL || !world_holds_outside(world, id))) {
             *lag = (CatchUpLag){id, node->applied, step->index, step->at};
             return true;
         }

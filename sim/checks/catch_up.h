@@ -6,6 +6,7 @@
 #ifndef SEEDBED_CATCH_UP_H
 #define SEEDBED_CATCH_UP_H
 
+#include "sim/engine/world.h"
 #include "sim/metrics/cluster_view.h"
 #include "sim/scenario/scenario.h"
 
@@ -26,7 +27,9 @@ void catch_up_free(CatchUp *catch_up);
 void catch_up_observe(CatchUp *catch_up, const Record *record);
 /* Returns true if a running member has not applied everything that was
  * committed by @before. Then the first such node is in @lag. Otherwise only
- * lag->committed is set; it is 0 if nothing was committed. */
-bool catch_up_lag(const CatchUp *catch_up, SimTime before, CatchUpLag *lag);
+ * lag->committed is set; it is 0 if nothing was committed. Nodes that faults
+ * of @world keep out of a healed core don't count; @world may be NULL. */
+bool catch_up_lag(const CatchUp *catch_up, const World *world, SimTime before,
+                  CatchUpLag *lag);
 
 #endif

@@ -86,6 +86,20 @@ world_holds_blame(const World *world, WorldHoldKind kind, NodeId host,
     return hold;
 }
 
+bool
+world_holds_outside(const World *world, NodeId id)
+{
+    bool hit = false;
+
+    for (unsigned i = 0; i < world->plan->count; i++) {
+        const Active *active = &world->actives[i];
+
+        hit |= active->in_force && (active->nodes[id] || active->peers[id]) &&
+               !fault_kind_is(active->fault->kind, FAULT_STEERS);
+    }
+    return hit && world->core != NULL && !world->core[id];
+}
+
 static void
 report(const Search *search, WorldHoldKind kind, NodeId host, NodeId peer,
        SimTime delay)

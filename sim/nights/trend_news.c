@@ -103,6 +103,14 @@ add_fixes(const Telling *telling)
     add_plans(telling, TREND_GONE);
 }
 
+/* Returns a real message if the kind hides some of its words, or else NULL. */
+static const char *
+example_of(const TrendRow *row, const TrendCell *cell)
+{
+    return strchr(cell->other ?: row->signature, '#') != NULL ? cell->message
+                                                              : NULL;
+}
+
 /* An ongoing kind is news only if it has become far more frequent. */
 static void
 add_kinds(const Telling *telling, TrendState state, bool violated)
@@ -121,6 +129,7 @@ add_kinds(const Telling *telling, TrendState state, bool violated)
                 add(telling,
                     (TrendNews){head_of(kind, cell, runs), kind->signature,
                                 cell->command, cell->folder, cell->stall,
+                                example_of(kind, cell),
                                 .good = state == TREND_GONE});
             }
         }
@@ -160,9 +169,12 @@ add_plans(const Telling *telling, TrendState state)
     for (unsigned i = 0; i < trend->plans->len; i++) {
         const TrendRow *plan = trend->plans->pdata[i];
         const TrendCell *cell = &plan->cells[telling->night];
-        TrendNews news = {
-            NULL, cell->other != NULL ? cell->other : plan->signature,
-            cell->command, cell->folder, .good = state == TREND_GONE};
+        TrendNews news = {NULL,
+                          cell->other != NULL ? cell->other : plan->signature,
+                          cell->command,
+                          cell->folder,
+                          .example = example_of(plan, cell),
+                          .good = state == TREND_GONE};
         unsigned count =
             cell->state == state ? count_alike(trend, telling->night, i) : 0;
         const char *but = "";
@@ -199,8 +211,9 @@ add_half_fixes(const Telling *telling)
                 g_strdup_printf("still fails in %s, %u of %u old plans",
                                 plan->scenario, tally.failing, tally.tried);
 
-            add(telling, (TrendNews){head, plan->signature, cell->command,
-                                     cell->folder, .good = false});
+            add(telling,
+                (TrendNews){head, plan->signature, cell->command, cell->folder,
+                            .example = example_of(plan, cell)});
         }
     }
 }
@@ -457,7 +470,8 @@ print_news(FILE *stream, const GArray *list, unsigned lines)
     for (unsigned i = 0; i < list->len; i++) {
         const TrendNews *news = &g_array_index(list, TrendNews, i);
 
-        lines += 1u + (news->text != NULL) + (news->command != NULL);
+        lines += 1u + (news->text != NULL) + (news->example != NULL) +
+                 (news->command != NULL);
         if (lines > SCREEN_LINES) {
             fprintf(stream, "  ... and %u more on the page\n", list->len - i);
             return lines;
@@ -465,6 +479,10 @@ print_news(FILE *stream, const GArray *list, unsigned lines)
         fprintf(stream, "  %s\n", news->head);
         if (news->text != NULL) {
             print_text(stream, news);
+        }
+        if (news->example != NULL) {
+            fprintf(stream, "    such as: %.*s\n",
+                    (int)strcspn(news->example, "\r\n"), news->example);
         }
         stall_output_print(stream, 6, news->stall ?: "");
         if (news->command != NULL) {

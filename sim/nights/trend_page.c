@@ -104,6 +104,10 @@ add_entry(const TrendPage *page, const TrendNews *news)
         g_string_append(out, "<br>");
         html_text(out, news->text);
     }
+    if (news->example != NULL) {
+        g_string_append(out, "<br>such as: ");
+        html_text(out, news->example);
+    }
     if (news->stall != NULL && news->stall[0] != '\0') {
         g_string_append(out, "<pre class=\"stall\">");
         html_text(out, news->stall);

@@ -69,6 +69,7 @@ typedef struct TrendNews {
     const char *command; /* likewise */
     const char *folder;  /* likewise */
     const char *stall;   /* RunStall.lines; borrowed; or NULL */
+    const char *example; /* a message with the kind `text`; borrowed; or NULL */
     bool good;
     bool known; /* it is shown, but is no news */
 } TrendNews;

@@ -221,7 +221,8 @@ add_catch_up(const RunExpect *run, RunResult *result)
         lack(row, true, "no node stated what it applied");
     } else if (!cluster_view_lives(checks_cluster(run->checks))) {
         lack(row, true, "no node runs at the end");
-    } else if (catch_up_lag(run->catch_up, run->now - within, &lag)) {
+    } else if (catch_up_lag(run->catch_up, run->world, run->now - within,
+                            &lag)) {
         row->holds = !run->whole;
         row->measured = lag.applied;
         if (run->whole) {

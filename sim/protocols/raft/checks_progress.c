@@ -18,6 +18,7 @@ typedef struct Told {
 /* What a leader has stated about a follower. */
 typedef struct Belief {
     uint64_t term, match;
+    uint64_t members; /* the index of its configuration at that time */
 } Belief;
 
 typedef struct ChecksProgress {
@@ -55,13 +56,16 @@ on_message(void *family, const CheckMessage *message)
 }
 
 /* M3, M4. If a follower is already in a later term, its acknowledgements of the
- * earlier one are unknown. */
+ * earlier one are unknown. If the members have changed, the follower may have
+ * been removed and added again, and the leader then starts anew. */
 static void
 on_match(void *family, NodeId id, const uint64_t *values, uint32_t probe)
 {
     ChecksProgress *progress = family;
     const RaftView *view = &progress->raft->view;
     uint64_t term = view->nodes[id].term;
+    uint64_t members =
+        checks_cluster(progress->checks)->members.nodes[id].latest.index;
     NodeId peer = (NodeId)values[0];
     uint64_t match = values[1], next = values[2];
     Belief *belief;
@@ -72,14 +76,15 @@ on_match(void *family, NodeId id, const uint64_t *values, uint32_t probe)
         return;
     }
     belief = &progress->beliefs[id * (progress->node_count + 1) + peer];
-    if (belief->term == term && match < belief->match &&
+    if (belief->term == term && belief->members == members &&
+        match < belief->match &&
         raft_view_states(view, &view->nodes[id], PROBE_RAFT_ROLE)) {
         checks_violate(progress->checks, "match-monotone", id,
                        "match index of node %u went back from %" PRIu64
                        " to %" PRIu64 " in term %" PRIu64,
                        peer, belief->match, match, term);
     }
-    *belief = (Belief){term, match};
+    *belief = (Belief){term, match, members};
     if (peer == id) {
         if (view->ours) {
             check_self(progress, id, match);

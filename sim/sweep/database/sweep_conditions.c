@@ -12,6 +12,7 @@
 #include "sim/run/stored_files.h"
 #include "sim/scenario/plan_draw.h"
 #include "sim/scenario/scenario_read.h"
+#include "sim/scenario/scenario_script.h"
 #include "sim/scenario/scenario_secrets.h"
 #include "sim/scenario/scenario_set.h"
 #include "sim/sweep/database/results_private.h"
@@ -38,9 +39,19 @@ sweep_conditions_note_files(GString *files, const Scenario *scenario,
     uint64_t declared = run_host_files ? run_host_files->hash(scenario) : 0;
     uint64_t images = run_host_files ? run_host_files->prepare(scenario) : 0;
     const Distribution *table;
+    const ScenarioScript *script;
 
     for (unsigned i = 0; i < scenario->group_count; i++) {
         note_group(files, &scenario->groups[i], isolation);
+    }
+    for (unsigned i = 0; (script = scenario_script_at(scenario, i)) != NULL;
+         i++) {
+        for (char **path = script->sources; path != NULL && *path != NULL;
+             path++) {
+            g_autofree char *name = g_path_get_basename(*path);
+
+            note(files, name, capsule_hash(*path));
+        }
     }
     if (declared != 0) {
         note(files, "share and copy", declared);

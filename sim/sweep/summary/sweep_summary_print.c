@@ -338,6 +338,8 @@ print_group(FILE *stream, const SweepSummary *summary, unsigned at)
         const char *rest = strstr(group->message, ": ");
 
         fprintf(stream, "    %s\n", rest != NULL ? rest + 2 : group->message);
+    } else if (strchr(group->signature, '#') != NULL) {
+        fprintf(stream, "    such as: %.*s\n", SIGNATURE_SHOWN, group->message);
     }
     fprintf(stream,
             "    %s%" PRIu64 " %s%s, first seed %" PRIu64 ", fastest %" PRIu64

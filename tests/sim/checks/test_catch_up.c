@@ -85,7 +85,7 @@ START_TEST(lags)
     for (unsigned i = 0; words[i] != NULL && words[i][0] != '\0'; i++) {
         play(&maker, words[i]);
     }
-    if (catch_up_lag(catch_up, rows[_i].before_ms * SIM_MS, &lag)) {
+    if (catch_up_lag(catch_up, NULL, rows[_i].before_ms * SIM_MS, &lag)) {
         g_snprintf(said, sizeof(said), "%u %u %u", lag.node,
                    (unsigned)lag.applied, (unsigned)lag.committed);
     }
