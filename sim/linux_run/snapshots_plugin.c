@@ -105,7 +105,7 @@ key_of(const RunBody *work, RunOptions options)
     text = scenario_text(&rest);
     options.seed = options.event_limit = options.files_since = 0;
     options.mutation_at = 0;
-    options.explains = options.explains_kind = false;
+    options.explains = false;
     options.stops = (RunStops){0};
     options.visit = NULL;
     options.visit_user = NULL;

@@ -156,6 +156,7 @@ read_entry(KnownFailures *known, const YamlNode *node, GError **error)
     if (entry->kind == NULL && entry->message->len == 0) {
         return refuse(node, "an entry with the key kind or message", error);
     }
+    entry->cause = entry->kind != NULL ? signature_cause(entry->kind) : NULL;
     if (entry->name == NULL) {
         entry->name =
             entry->kind ?: g_regex_get_pattern(entry->message->pdata[0]);
@@ -184,6 +185,17 @@ read_entries(KnownFailures *known, GError **error)
         good = read_entry(known, root->items[i], error);
     }
     return good;
+}
+
+bool
+known_failures_name_causes(const KnownFailures *known)
+{
+    for (unsigned i = 0; known != NULL && i < known->count; i++) {
+        if (known->entries[i].cause != NULL) {
+            return true;
+        }
+    }
+    return false;
 }
 
 char *
@@ -368,8 +380,7 @@ char *
 known_failures_entry_at(const char *signature, char **routes, char **parts,
                         bool is_rough, uint64_t seed)
 {
-    g_autofree char *plain = signature_without_cause(signature);
-    g_autofree char *kind = normalized(plain);
+    g_autofree char *kind = normalized(signature);
     GString *text;
 
     if (g_str_has_prefix(kind, "determinism:")) {

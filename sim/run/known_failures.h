@@ -16,6 +16,7 @@
 typedef struct KnownFailure {
     const char *name, *reason;
     const char *kind, *scenario;       /* NULL: any */
+    const char *cause;                 /* the tested one in `kind`; NULL: any */
     GPtrArray *message, *log, *unless; /* of GRegex; may be empty */
     GPtrArray *routes, *parts;         /* of texts; NULL: any */
     bool is_rough;                     /* accepts only rough edges */
@@ -48,6 +49,8 @@ bool known_failures_load(const char *path, const char *scenario,
                          KnownFailures **known, GError **error);
 /* NULL is allowed. */
 void known_failures_free(KnownFailures *known);
+/* Returns true if some entry of @known, which may be NULL, has a cause. */
+bool known_failures_name_causes(const KnownFailures *known);
 /* Returns true if @entry is for the scenario with the name @scenario. */
 bool known_failures_apply(const KnownFailure *entry, const char *scenario);
 /* Returns true if a failure fits the keys `kind`, `message` and `routes` of

@@ -29,6 +29,8 @@
 #include "sim/util/real_clock.h"
 #include "sim/util/whole_dir.h"
 
+static int run_once(const RunOptions *options, RunResult *result,
+                    GError **error);
 static int judge(RunBody *work, char **plan, GError **error);
 static void explain_stall(const RunBody *first);
 static void name_files(GError *error, WholeDir *dir, const char *folder);
@@ -36,8 +38,79 @@ static void keep_other(WholeDir *dir, const RunOptions *options,
                        RunResult *result);
 static bool made_elsewhere(const char *name);
 
+/* Returns true if an entry for this scenario names a cause and fits the first
+ * violation of @result. If @cause is not NULL, it must name that one. */
+static bool
+is_known_stall(const KnownFailures *known, const RunResult *result,
+               const char *cause)
+{
+    char signature[SIGNATURE_SIZE];
+
+    signature_of(result, signature);
+    for (unsigned i = 0; known != NULL && i < known->count; i++) {
+        const KnownFailure *entry = &known->entries[i];
+
+        if (entry->cause != NULL &&
+            g_str_equal(entry->cause, cause ?: entry->cause) &&
+            known_failures_apply(entry, result->name) &&
+            known_failures_match(entry, signature,
+                                 result->violations[0].message, NULL)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns true if the run leaves nothing but its result, so that it can be
+ * repeated. */
+static bool
+is_silent(const RunOptions *options)
+{
+    return options->no_folder && options->files == NULL && !options->verbose &&
+           !options->print_trace && options->visit == NULL &&
+           options->debugger == NULL && options->checkpoints == NULL &&
+           options->pauses == NULL && options->plan_after == NULL &&
+           options->stop_at == SIM_NEVER && options->stop_event == 0;
+}
+
+/* Only a run that has stalled can be tested for its cause. So entries that name
+ * one accept nothing at first, and the run is repeated if one of them is right. */
 int
 run_scenario(const RunOptions *options, RunResult *result, GError **error)
+{
+    RunOptions first = *options, again = *options;
+    g_autofree char *cause = NULL;
+    int status;
+
+    if (options->known_cause != NULL ||
+        !known_failures_name_causes(options->known)) {
+        return run_once(options, result, error);
+    }
+    if (!is_silent(options)) {
+        first = run_baseline_options(options);
+        first.scenario = options->scenario;
+        first.scenario_given = options->scenario_given;
+        first.sets = options->sets;
+        first.plan = options->plan;
+        first.plan_given = options->plan_given;
+        first.bugs = options->bugs;
+        first.keep_going = options->keep_going;
+        first.no_folder = true;
+    }
+    first.known_cause = "";
+    status = run_once(&first, result, error);
+    if (status >= RUN_BAD_ARGUMENTS ||
+        (is_silent(options) &&
+         (status != RUN_VIOLATED ||
+          !is_known_stall(options->known, result, result->stall.needs)))) {
+        return status;
+    }
+    again.known_cause = cause = g_strdup(result->stall.needs);
+    return run_once(&again, result, error);
+}
+
+static int
+run_once(const RunOptions *options, RunResult *result, GError **error)
 {
     uint64_t started = real_clock_now();
     Scenario *loaded = NULL;
@@ -154,16 +227,9 @@ static bool
 wants_explanation(const RunBody *first)
 {
     const RunOptions *given = first->options;
-    char signature[SIGNATURE_SIZE];
 
-    if (given->explains || (first->folder && !given->wants_folder)) {
-        return true;
-    }
-    if (!given->explains_kind) {
-        return false;
-    }
-    signature_of(first->result, signature);
-    return !signature_is_criterion(signature);
+    return given->explains || (first->folder && !given->wants_folder) ||
+           is_known_stall(given->known, first->result, NULL);
 }
 
 /* If @first lacks progress and somebody will read why, repeats it. The verdict

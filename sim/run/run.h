@@ -129,8 +129,7 @@ typedef struct RunOptions {
     bool coverage;       /* fill in RunResult.states: sweeps */
     bool profiles;       /* fill in RunResult.profile: sweeps with variants */
     bool explains;       /* fill in RunResult.stall even without a folder */
-    bool explains_kind; /* the same, if the cause is part of the kind: sweeps */
-    bool lists_points;  /* fill in RunResult.points: guided sweeps */
+    bool lists_points;   /* fill in RunResult.points: guided sweeps */
     bool reads_requests; /* for world_requests_all() in `visit` */
     bool no_fork;        /* run in this process: benchmarks, fuzzing */
     bool alone;          /* no other run at the same time, see EngineConfig */
@@ -156,7 +155,10 @@ typedef struct RunOptions {
      * NULL. */
     const char *signature;
     const KnownFailures *known; /* failures to accept; borrowed; or NULL */
-    const char *known_path;     /* the value of --known, or NULL */
+    /* Entries that name a cause accept only this RunStall.needs. NULL: the run
+     * tests it first. */
+    const char *known_cause;
+    const char *known_path; /* the value of --known, or NULL */
     /* For a replay, see run_watch.h. */
     const GArray *checkpoints; /* of DigestCheckpoint: stop where they differ */
     bool print_trace;          /* the text trace to stdout */
@@ -212,7 +214,7 @@ typedef enum RunTrial {
 
 /* Who waits for what (stall_watch.h). The texts are empty unless the first
  * violation is a lack of progress, and the run has a folder or
- * RunOptions.explains or explains_kind. */
+ * RunOptions.explains, or a known failure asks for its cause. */
 typedef struct RunStall {
     /* A phrase without numbers. Stalls with one cause have the same phrase. */
     char cause[96];
@@ -221,7 +223,10 @@ typedef struct RunStall {
     uint64_t progress;   /* successes or a script's counts in that period */
     RunTrial trial;
     unsigned needed[RUN_STALL_FAULTS], needed_count; /* numbers of faults */
-    char tested[160]; /* the results of the trials in words, or "" */
+    /* What the trials have shown it to need, such as "no fault", or "". */
+    char needs[96];
+    uint64_t needed_kinds; /* a bit for each FaultKind that `needs` names */
+    char tested[160];      /* the results of the trials in words, or "" */
 } RunStall;
 
 #define RUN_VIOLATIONS_MAX 16u

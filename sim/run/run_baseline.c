@@ -66,6 +66,7 @@ run_baseline_options(const RunOptions *first)
     options.explore = first->explore;
     options.isolation = first->isolation;
     options.known = first->known;
+    options.known_cause = first->known_cause;
     return options;
 }
 

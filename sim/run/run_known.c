@@ -19,6 +19,7 @@ typedef struct Output {
 
 struct RunKnown {
     const KnownFailures *file;
+    const char *cause; /* as RunOptions.known_cause */
     const char *scenario;
     const Story *story;
     const Checks *checks;
@@ -35,11 +36,15 @@ needs_log(const KnownFailure *entry)
 }
 
 RunKnown *
-run_known_new(const KnownFailures *file, const TraceAbout *about,
-              const Story *story, const Checks *checks)
+run_known_new(const KnownFailures *file, const char *cause,
+              const TraceAbout *about, const Story *story, const Checks *checks)
 {
     RunKnown known = {
-        file, about->scenario, story, checks,
+        file,
+        cause,
+        about->scenario,
+        story,
+        checks,
         .line = {.node_count = about->node_count, .groups = about->groups}};
     bool any = false;
 
@@ -140,6 +145,8 @@ accepts(const RunKnown *known, const char *signature,
         const KnownFailure *entry = &known->file->entries[i];
 
         if (!known_failures_apply(entry, known->scenario) ||
+            (entry->cause != NULL &&
+             g_strcmp0(entry->cause, known->cause) != 0) ||
             !fits(known, entry, signature, failure)) {
             continue;
         }

@@ -453,8 +453,8 @@ run_observer_new(const RunOptions *options, const Scenario *scenario,
     observer->roles = g_ptr_array_new();
     observer->checks = checks_new(scenario->cluster_count, &scenario->expect);
     checks_set_scenario(observer->checks, scenario);
-    observer->known = run_known_new(options->known, &about, observer->story,
-                                    observer->checks);
+    observer->known = run_known_new(options->known, options->known_cause,
+                                    &about, observer->story, observer->checks);
     if (observer->known != NULL) {
         checks_set_known(observer->checks, run_verdict_count_known, observer);
     }

@@ -7,12 +7,14 @@
 
 #include "nodes/hash.h"
 #include "sim/checks/failure_text.h"
+#include "sim/run/stall_watch.h"
 #include "sim/util/mask.h"
 
 /* A word of at least this many hexadecimal digits is a hash. */
 #define HASH_DIGITS 8u
 #define REASON_SIZE 160u
-#define CAUSE       "; cause of the stall: "
+#define CAUSE       "; tested: it needs "
+#define GUESS       "; cause of the stall: "
 /* Older builds kept so many bytes of a program's last line. */
 #define LAST_LINE      "; its last line: "
 #define LAST_LINE_SIZE 159u
@@ -101,22 +103,21 @@ signature_of_violation(const RunViolation *violation, char text[SIGNATURE_SIZE])
 }
 
 bool
-signature_is_criterion(const char *kind)
+signature_may_get_cause(const char *kind)
 {
-    g_autofree char *signature = signature_without_cause(kind);
-    const char *text;
+    g_autofree char *check = g_strndup(kind, strcspn(kind, " :"));
+    const char *text = strstr(kind, ": ");
 
-    g_assert(kind != NULL);
-    text = strstr(signature, ": ");
-    return signature_alike(signature, "criterion", true) ||
-           (text != NULL && criterion_parse(text + 2, &(Criterion){0}, NULL));
+    return strstr(kind, CAUSE) == NULL &&
+           (g_str_equal(check, "criterion") || stall_watch_is_check(check) ||
+            (text != NULL && criterion_parse(text + 2, &(Criterion){0}, NULL)));
 }
 
 void
 signature_add_cause(char text[SIGNATURE_SIZE], const char *cause)
 {
-    if (cause[0] != '\0' && !signature_is_criterion(text) &&
-        strlen(text) + strlen(CAUSE) < SIGNATURE_SIZE) {
+    if (cause[0] != '\0' &&
+        strlen(text) + strlen(CAUSE) + strlen(cause) < SIGNATURE_SIZE) {
         g_strlcat(text, CAUSE, SIGNATURE_SIZE);
         g_strlcat(text, cause, SIGNATURE_SIZE);
     }
@@ -127,13 +128,22 @@ signature_cause(const char *kind)
 {
     const char *cause = strstr(kind, CAUSE);
 
-    return cause != NULL ? cause + strlen(CAUSE) : "";
+    return cause != NULL ? cause + strlen(CAUSE) : NULL;
+}
+
+const char *
+signature_guess(const char *kind)
+{
+    const char *guess = strstr(kind, GUESS);
+
+    return guess != NULL ? guess + strlen(GUESS) : "";
 }
 
 char *
 signature_without_cause(const char *kind)
 {
-    const char *cause = kind != NULL ? strstr(kind, CAUSE) : NULL;
+    const char *cause =
+        kind != NULL ? strstr(kind, CAUSE) ?: strstr(kind, GUESS) : NULL;
 
     return cause != NULL ? g_strndup(kind, (gsize)(cause - kind))
                          : g_strdup(kind);
@@ -259,10 +269,10 @@ signature_portable(const char *signature)
 {
     bool crash = signature_alike(signature, "crash", true);
     char *text = g_strdup(signature);
-    char *cause = strstr(text, CAUSE);
+    char *guess = strstr(text, GUESS);
 
-    if (cause != NULL && signature_is_criterion(text)) {
-        *cause = '\0';
+    if (guess != NULL) {
+        *guess = '\0';
     }
     for (unsigned i = 0; i < G_N_ELEMENTS(rules); i++) {
         if (crash || (!rules[i].crash_only && strchr(text, '/') != NULL)) {

@@ -8,10 +8,9 @@
  * (command_crashes.h), it is the check and the name. A test also has its
  * message without values. Secrets are masked (mask.h).
  *
- * In a sweep, the kind of a stall is its signature and its cause. A run that is
- * changed may stall for another cause, so single runs compare signatures. The
- * kind of a missed criterion has no cause, because a sweep may miss it in every
- * run, and finding a cause takes several runs. */
+ * In a sweep, the kind of a stall is its signature and the cause that trials have
+ * shown. A run that is changed may stall for another cause, so single runs
+ * compare signatures. Older builds added a cause that they had guessed. */
 #ifndef SEEDBED_SIGNATURE_H
 #define SEEDBED_SIGNATURE_H
 
@@ -26,13 +25,14 @@ void signature_of(const RunResult *result, char text[SIGNATURE_SIZE]);
 /* Like signature_of(), for one violation. */
 void signature_of_violation(const RunViolation *violation,
                             char text[SIGNATURE_SIZE]);
-/* Returns true if @kind is that of a missed criterion or of its short form. */
-bool signature_is_criterion(const char *kind);
-/* Appends @cause, which may be "", to the signature @text, unless that is of a
- * criterion. */
+/* Returns true if failures of @kind may be stalls, and it has no cause yet. */
+bool signature_may_get_cause(const char *kind);
+/* Appends @cause, which is RunStall.needs, to the signature @text. */
 void signature_add_cause(char text[SIGNATURE_SIZE], const char *cause);
-/* Returns the cause in @kind, or "". */
+/* Returns the tested cause in @kind, or NULL. */
 const char *signature_cause(const char *kind);
+/* Returns the cause that an older build has guessed in @kind, or "". */
+const char *signature_guess(const char *kind);
 /* Returns the signature in @kind, or NULL for NULL. The caller owns it. */
 char *signature_without_cause(const char *kind);
 /* Returns true if @kind is @wide, or @wide with a cause. */
@@ -56,7 +56,7 @@ char *signature_headline(const char *signature, const char *message);
  * caller owns it. */
 char *signature_of_message(const char *message);
 /* Returns @signature without the parts that depend on the checkout or the
- * compiler, and without the cause of a missed criterion. Older builds stored
+ * compiler, and without a guessed cause. Older builds stored
  * signatures with these parts, so call it before you compare a stored one. The
  * caller owns the result. */
 char *signature_portable(const char *signature);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds the holds that cause a stall. With roles or a wait, it follows the
- * stall from those who wait to those whom they need. Otherwise it takes the
- * faults that stall_trial.h has found. */
+/* Finds the holds that cause a stall. With roles or a wait, it follows the stall
+ * from those who wait to those whom they need. A fault counts only if
+ * stall_trial.h has not shown it to be needless. */
 #include "sim/run/stall_private.h"
 
 #include "sim/checks/core_quorum.h"
@@ -230,18 +230,33 @@ follow(StallWriter *writer)
     }
 }
 
+static SimTime
+last_quarter(const Stall *stall)
+{
+    return stall->until - (stall->until - stall->from) / 4;
+}
+
+uint64_t
+stall_blame_lasting(const Stall *stall)
+{
+    uint64_t kinds = 0;
+
+    G_STATIC_ASSERT(FAULT_KIND_COUNT <= 64);
+    for (unsigned i = 0; i < stall->known->needed_count; i++) {
+        if (stall->faults[i].ended >= last_quarter(stall)) {
+            kinds |= (uint64_t)1 << stall->faults[i].kind;
+        }
+    }
+    return kinds;
+}
+
 bool
 stall_blame_outlasts(const Stall *stall)
 {
-    SimTime late = stall->until - (stall->until - stall->from) / 4;
-    bool outlasts = stall->known->trial == STALL_NEEDS &&
-                    stall->progress_at < late &&
-                    (!stall->whole || stall->progress_at != 0);
-
-    for (unsigned i = 0; i < stall->known->needed_count; i++) {
-        outlasts &= stall->faults[i].ended < late;
-    }
-    return outlasts;
+    return stall->known->trial == STALL_NEEDS &&
+           stall_blame_lasting(stall) == 0 &&
+           stall->progress_at < last_quarter(stall) &&
+           (!stall->whole || stall->progress_at != 0);
 }
 
 /* Returns true if the stall needs a fault of @hold. */
@@ -275,6 +290,8 @@ static bool
 blame_tried(const StallWriter *writer, bool of_faults)
 {
     const Stall *stall = writer->stall;
+    /* A brief hold that is long over has only set the stall off. */
+    unsigned least = stall_blame_lasting(stall) != 0 ? 1 : STRONG;
     bool found = false;
 
     EACH (StallHold, hold, stall->holds) {
@@ -282,7 +299,7 @@ blame_tried(const StallWriter *writer, bool of_faults)
 
         hold->strength = stall_blame_strength(writer, hold, ANY_LEADER);
         if (of_faults
-                ? what->kind != WORLD_HOLD_OTHER && hold->strength > 0 &&
+                ? what->kind != WORLD_HOLD_OTHER && hold->strength >= least &&
                       is_needed(stall->known, what)
                 : what->faults[0] == 0 && hold->strength >= STRONG_ALONE &&
                       is_addressed(stall, what->host)) {
@@ -297,13 +314,37 @@ blame_tried(const StallWriter *writer, bool of_faults)
     return found;
 }
 
+/* Unmarks the holds of needless faults. Returns true if others explain the
+ * stall. */
+static bool
+keep_needed(const Stall *stall)
+{
+    const RunStall *known = stall->known;
+    bool outlasts = stall_blame_outlasts(stall), found = false;
+
+    EACH (StallHold, hold, stall->holds) {
+        bool of_fault = hold->what.faults[0] != 0;
+
+        if (of_fault && (outlasts || !is_needed(known, &hold->what))) {
+            hold->role = 0;
+        }
+        found |= hold->role != 0;
+    }
+    return found;
+}
+
 void
 stall_blame_holds(StallWriter *writer)
 {
-    if (writer->result->trial == STALL_UNTRIED) {
+    const Stall *stall = writer->stall;
+    bool follows = stall->has_roles || stall->wait != NULL;
+
+    if (follows) {
         follow(writer);
-    } else if (stall_blame_outlasts(writer->stall) ||
-               !blame_tried(writer, true)) {
+    }
+    if (!keep_needed(stall) &&
+        (stall_blame_outlasts(stall) || !blame_tried(writer, true)) &&
+        !follows) {
         (void)blame_tried(writer, false);
     }
 }

@@ -26,14 +26,21 @@ demands_progress(const Criterion *one)
 }
 
 bool
-stall_period_find(Stall *stall, const RunResult *result, const Expect *expect)
+stall_watch_is_check(const char *check)
 {
     static const char *const checks[] = {
         "liveness",   "caught-up",       "unanswered", "drained",
         "view-wrong", "step-unfinished", NULL};
+
+    return g_strv_contains(checks, check);
+}
+
+bool
+stall_period_find(Stall *stall, const RunResult *result, const Expect *expect)
+{
     const RunViolation *violation = &result->violations[0];
     SimTime at = violation->at, since = violation->since, length = 0;
-    bool found = g_strv_contains(checks, violation->check);
+    bool found = stall_watch_is_check(violation->check);
     SimTime start = 0; /* the criterion ignores the time before */
     Criterion one;
 
@@ -123,9 +130,12 @@ find_wait(const Stall *stall)
         const char *after = word != NULL ? word + strlen(wait->topic) : "";
         bool numbered = after[0] == ' ' && g_ascii_isdigit(after[1]);
         unsigned looks = wait->last - wait->first + 1;
+        bool lasts = looks > STALL_LOOKS / 4;
         unsigned weight = strstr(violation->message, label) != NULL ? 4
-                          : any ? looks > STALL_LOOKS / 4
-                                : word != NULL && !numbered;
+                          : any                                     ? lasts
+                                : word != NULL && !numbered &&
+                                      (lasts || !stall->whole ||
+                                       wait->last + 1 == stall->look_count);
 
         if (looks * weight > most) {
             most = looks * weight;

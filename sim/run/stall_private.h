@@ -218,6 +218,9 @@ void stall_waiters_write(StallWriter *writer);
 /* Returns how many percent of the time @hold takes while @leader leads. */
 unsigned stall_blame_strength(const StallWriter *writer, const StallHold *hold,
                               NodeId leader);
+/* Returns a bit for the kind of each needed fault that lasts into the last
+ * quarter of the period. */
+uint64_t stall_blame_lasting(const Stall *stall);
 /* Returns true if the stall goes on long after all faults that it needs. */
 bool stall_blame_outlasts(const Stall *stall);
 /* Marks the holds that matter, and sets the leader of @writer. */

@@ -177,6 +177,11 @@ put_holds(const StallWriter *writer, RunStall *result)
                 has_halted(hold) ? " has halted" : kinds[hold->what.kind],
                 hold->why[0] ? "" : ", without a fault");
         }
+        if (count == 0 && result->trial == STALL_UNCLEAR) {
+            g_string_append(writer->out,
+                            "hint      these were in the way, but no test has "
+                            "shown that the stall needs them:\n");
+        }
         if (hold->role != 0 && count++ < SHOWN) {
             put_hold(writer, holds, hold);
         }
@@ -211,40 +216,6 @@ put_roles(const StallWriter *writer)
     g_string_append_c(writer->out, '\n');
 }
 
-/* Writes the faults that may have set off a mistake of @host. Returns true if
- * one of them slows the last leader, or only the program knows its effect. */
-static bool
-put_other_faults(const StallWriter *writer, NodeId host)
-{
-    unsigned shown = 0;
-    bool found = false;
-
-    EACH (StallHold, hold, writer->stall->holds) {
-        const WorldHold *what = &hold->what;
-        bool other = what->kind == WORLD_HOLD_OTHER;
-        /* The queues of a slow node are empty once it has given way. */
-        bool led = writer->leader == 0 && what->host == writer->stall->former &&
-                   what->kind < WORLD_HOLD_LINK_LOSS && !found;
-
-        if (what->faults[0] != 0 && (led || what->kind >= WORLD_HOLD_PAUSED) &&
-            (!other || host == 0 || what->host == host ||
-             what->host == writer->leader ||
-             (writer->stall->wait && what->host == writer->stall->former)) &&
-            (led ||
-             stall_blame_strength(writer, hold, ANY_LEADER) >= STRONG_ALONE) &&
-            shown++ < 2) {
-            g_string_append_printf(writer->out, "besides   %s %s %s\n",
-                                   stall_name(writer->stall, what->host).text,
-                                   led     ? "led before, with"
-                                   : other ? "runs with"
-                                           : "is away because of",
-                                   hold->why);
-            found |= other || led;
-        }
-    }
-    return found;
-}
-
 /* Nothing holds up those who are needed. Says what they do instead. */
 static void
 put_idle(const StallWriter *writer, RunStall *result, const char *waits)
@@ -273,8 +244,8 @@ put_idle(const StallWriter *writer, RunStall *result, const char *waits)
               : request->outcome == CLIENT_FAIL ? "requests fail"
                                                 : "requests get no answer",
               sizeof result->cause);
-    if (result->trial != STALL_UNTRIED) {
-        g_strlcat(result->cause, ", even without faults", sizeof result->cause);
+    g_strlcat(result->cause, ", even without faults", sizeof result->cause);
+    if (!stall->has_roles && wait == NULL) {
         stall_talk_write(writer, 0, 0);
         return;
     }
@@ -291,11 +262,6 @@ put_idle(const StallWriter *writer, RunStall *result, const char *waits)
         leaderless  ? "a majority"
         : host == 0 ? "those that are needed"
                     : "this host or those that it needs");
-    g_strlcat(result->cause,
-              put_other_faults(writer, host)
-                  ? ", perhaps as a side effect of a fault"
-                  : ", and no fault is in the way",
-              sizeof result->cause);
     warner = stall->hosts[host].warning != NULL ? host : leader;
     if (stall->hosts[warner].warning != NULL) {
         g_string_append_printf(writer->out, "warning   %s %s\n",
@@ -351,6 +317,30 @@ put_trial(const StallWriter *writer)
     }
 }
 
+/* Sets the part of the cause that belongs to the kind. Many faults can set off
+ * one mistake, so those that are over are not told apart. */
+static void
+name_needs(const Stall *stall, RunStall *result)
+{
+    g_autoptr(GString) names = g_string_new(NULL);
+
+    if (result->trial == STALL_NO_FAULT &&
+        (stall->fault_at != SIM_NEVER || stall->scenario->rate_count > 0)) {
+        g_strlcpy(result->needs, "no fault", sizeof result->needs);
+    } else if (result->trial == STALL_NEEDS) {
+        g_strlcpy(result->needs, "a fault that is over", sizeof result->needs);
+        result->needed_kinds = stall_blame_lasting(stall);
+    }
+    for (FaultKind kind = 0; kind < FAULT_KIND_COUNT; kind++) {
+        if (result->needed_kinds >> kind & 1) {
+            g_string_append_printf(names, "%s%s", names->len > 0 ? " and " : "",
+                                   fault_kind_name(kind));
+            g_snprintf(result->needs, sizeof result->needs, "a lasting %s",
+                       names->str);
+        }
+    }
+}
+
 void
 stall_text_write(Stall *stall, RunStall *result)
 {
@@ -377,15 +367,14 @@ stall_text_write(Stall *stall, RunStall *result)
     stall_waiters_write(&writer);
     stall_blame_holds(&writer);
     held = put_holds(&writer, result);
+    name_needs(stall, result);
     put_trial(&writer);
     if (held == NULL) {
         put_idle(&writer, result, waits);
     } else if (wait != NULL && wait->node == 0) {
-        /* No host is known to be awaited, so the hold may be a coincidence. */
         g_autofree char *hold = g_strdup(result->cause);
 
         g_snprintf(result->cause, sizeof result->cause, "%s; %s", waits, hold);
-        (void)put_other_faults(&writer, writer.leader);
     } else if (held->why[0] == '\0') {
         /* The program itself fills this queue. */
         stall_talk_write(&writer, held->what.host, held->what.peer);

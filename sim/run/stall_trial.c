@@ -12,8 +12,8 @@
 
 /* A large run gets fewer trials. Its size counts events and system calls. */
 #define TRIALS_MIN  5u
-#define TRIALS_MAX  12u
-#define TRIALS_SIZE 2000000u
+#define TRIALS_MAX  32u
+#define TRIALS_SIZE 4000000u
 /* Less progress than this may be chance. */
 #define PROGRESS_MIN 4u
 /* More faults than this explain nothing. */

@@ -232,6 +232,28 @@ find_lagging(StallWriter *writer)
     }
 }
 
+/* Writes the other nodes that have long waited when the period ends. */
+static void
+put_last_waits(const StallWriter *writer)
+{
+    const Stall *stall = writer->stall;
+    NodeSet named = {0};
+
+    stall_add_host(&named, stall->wait != NULL ? stall->wait->node : 0);
+    EACH (StallWait, wait, stall->waits) {
+        if (wait->node != 0 && wait->node <= NODE_SET_MAX &&
+            wait != stall->wait && wait->last + 1 == stall->look_count &&
+            wait->last - wait->first >= STALL_LOOKS / 4 &&
+            !node_set_has(&named, wait->node) &&
+            node_set_count(&named) < SHOWN) {
+            node_set_add(&named, wait->node);
+            g_string_append_printf(
+                writer->out, "also      %s %" PRIu64 " %.*s\n", wait->topic,
+                wait->number, (int)strcspn(wait->text, "\n"), wait->text);
+        }
+    }
+}
+
 void
 stall_waiters_write(StallWriter *writer)
 {
@@ -256,6 +278,7 @@ stall_waiters_write(StallWriter *writer)
     } else if (!stall->named) {
         put_requests(writer);
     }
+    put_last_waits(writer);
     put_changes(writer);
     put_entry(writer);
 }

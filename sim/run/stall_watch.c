@@ -618,9 +618,7 @@ stall_watch_finish(Stall *stall, RunStall *result)
     result->progress = stall->progress;
     if (result->trial != STALL_TRYING && stall->look_count > 0 &&
         !stall_period_narrow(stall, result)) {
-        /* Only roles and waits tell which hosts are needed. */
-        if (result->trial == STALL_UNTRIED && !stall->has_roles &&
-            stall->wait == NULL) {
+        if (result->trial == STALL_UNTRIED) {
             result->trial =
                 stall->fault_at != SIM_NEVER ? STALL_TRYING : STALL_NO_FAULT;
         }

@@ -11,6 +11,8 @@
 
 typedef struct Stall Stall;
 
+/* Returns true if all violations of @check are a lack of progress. */
+bool stall_watch_is_check(const char *check);
 /* Returns true if the first violation of @result is a lack of progress. */
 bool stall_watch_is_shown(const RunResult *result, const Scenario *scenario);
 /* stall_watch_is_shown() must be true for @failed. If its stall has a period,

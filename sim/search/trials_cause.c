@@ -4,16 +4,12 @@
 #include "sim/run/stall_watch.h"
 #include "sim/search/trials.h"
 
-/* These endings of a cause say only whether other faults were present. */
-#define ENDINGS ", (perhaps as a side|and no fault is|even without faults)"
-
 void
 trials_cause_judge(const TrialsConfig *config, const RunOptions *options,
                    RunResult *result, TrialAnswer *answer)
 {
     const RunStall *stall = &result->stall;
     RunOptions again = *options;
-    g_auto(GStrv) parts = NULL;
 
     if (config->cause == NULL || !answer->alike ||
         result->verdict != RUN_VIOLATED ||
@@ -26,8 +22,7 @@ trials_cause_judge(const TrialsConfig *config, const RunOptions *options,
     if ((options->explains ||
          run_scenario(&again, result, NULL) == RUN_VIOLATED) &&
         !g_str_has_prefix(stall->cause, "unclear")) {
-        parts = g_regex_split_simple(ENDINGS, stall->cause, G_REGEX_RAW, 0);
-        g_strlcpy(answer->cause, parts[0] ?: "", sizeof answer->cause);
+        g_strlcpy(answer->cause, stall->cause, sizeof answer->cause);
         for (unsigned i = 0; i < stall->needed_count; i++) {
             answer->needed_lines |= (uint64_t)1 << stall->needed[i] % 64;
         }

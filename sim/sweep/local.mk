@@ -71,7 +71,7 @@ libsim_a_SOURCES += %D%/report/sweep_report_conditions.c
 libsim_a_SOURCES += %D%/report/sweep_report_failures.c
 libsim_a_SOURCES += %D%/report/sweep_report_private.h
 libsim_a_SOURCES += %D%/report/sweep_report_tables.c
-libsim_a_SOURCES += %D%/sweep_take.c
+libsim_a_SOURCES += %D%/sweep_causes.c %D%/sweep_take.c
 libsim_a_SOURCES += %D%/sweep_vary.c %D%/sweep_vary.h
 
 # They deal with the real machine.

@@ -43,6 +43,7 @@ static void fill_pool(Sweep *sweep);
 static SweepJob *next_job(Sweep *sweep);
 static void capsule_job(Sweep *sweep, SweepJob *job);
 static void final_capsules(Sweep *sweep);
+static void test_causes(Sweep *sweep);
 static void run_baselines(Sweep *sweep);
 static void add_storm(Sweep *sweep);
 static void report(Sweep *sweep);
@@ -281,8 +282,13 @@ run_all(Sweep *sweep)
     sweep->outcome->interrupted = interrupts > 0;
     sweep->outcome->elsewhere = sweep->held->len;
     if (sweep->status == 0 && interrupts <= 1) {
+        test_causes(sweep);
+    }
+    if (sweep->status == 0 && interrupts <= 1) {
         run_baselines(sweep);
-        final_capsules(sweep);
+        if (!sweep->options->no_capsules) {
+            final_capsules(sweep);
+        }
     }
     report(sweep);
     pool_free(g_steal_pointer(&sweep->pool));
@@ -494,16 +500,55 @@ capsule_job(Sweep *sweep, SweepJob *job)
     SweepKind *kind = &g_array_index(sweep->capsules, SweepKind, 0);
 
     signature_slug(kind->signature, slug);
-    if (!sweep->options->no_capsules) {
+    if (!kind->tests) {
         job->capsule = kind->signature[0] == '\0'
                            ? g_build_filename(out, SWEEP_STORM_FOLDER, NULL)
                            : g_build_filename(out, "failures", slug, NULL);
     }
     job->signature = g_steal_pointer(&kind->signature);
     job->units[job->count++] = kind->unit;
-    job->checks = !sweep->replayed && job->signature[0] != '\0';
+    job->checks = !sweep->replayed && job->signature[0] != '\0' && !kind->tests;
     sweep->replayed |= job->checks;
     g_array_remove_index(sweep->capsules, 0);
+}
+
+/* Runs the jobs in Sweep.capsules, until the next interrupt. */
+static void
+run_capsules(Sweep *sweep)
+{
+    PoolAnswer answer;
+
+    interrupts = 0;
+    sweep->closing = true;
+    for (;;) {
+        fill_pool(sweep);
+        if (pool_running(sweep->pool) == 0 || interrupts > 0) {
+            break;
+        }
+        if (pool_wait(sweep->pool, TICK_MS, &answer)) {
+            sweep_take(sweep, &answer);
+            g_byte_array_unref(answer.reply);
+        }
+    }
+}
+
+/* An interrupt during the tests counts as the second one. */
+static void
+test_causes(Sweep *sweep)
+{
+    g_autoptr(GHashTable) tested =
+        g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    sig_atomic_t before = interrupts;
+
+    for (unsigned round = 0;
+         round < SWEEP_CAUSES_MAX && sweep_causes_ask(sweep, tested); round++) {
+        run_capsules(sweep);
+        if (interrupts > 0) {
+            interrupts = 2;
+            return;
+        }
+    }
+    interrupts = before;
 }
 
 /* Notes the kinds of failure that need no fault. */
@@ -529,15 +574,12 @@ run_baselines(Sweep *sweep)
 }
 
 /* Makes capsules that are missing, because they were never made or somebody
- * removed them, and those that are not of the fastest seed. A sweep without
- * capsules only explains its missed criteria. */
+ * removed them, and those that are not of the fastest seed. */
 static void
 final_capsules(Sweep *sweep)
 {
     GError *error = NULL;
     g_autoptr(GArray) groups = results_groups(sweep->folder.results, &error);
-    bool keeps = !sweep->options->no_capsules;
-    PoolAnswer answer;
 
     /* Another sweep in this folder may have made the try of a failure. */
     if (groups == NULL ||
@@ -553,9 +595,6 @@ final_capsules(Sweep *sweep)
         SweepKind kind = {
             .unit = {group->fastest_variant, group->fastest_seed}};
 
-        if (!keeps && !signature_is_criterion(group->signature)) {
-            continue;
-        }
         if (group->capsule_variant != group->fastest_variant ||
             group->capsule_seed != group->fastest_seed ||
             !g_file_test(path, G_FILE_TEST_EXISTS)) {
@@ -563,21 +602,8 @@ final_capsules(Sweep *sweep)
             g_array_append_val(sweep->capsules, kind);
         }
     }
-    if (keeps) {
-        add_storm(sweep);
-    }
-    interrupts = 0;
-    sweep->closing = true;
-    for (;;) {
-        fill_pool(sweep);
-        if (pool_running(sweep->pool) == 0 || interrupts > 0) {
-            break;
-        }
-        if (pool_wait(sweep->pool, TICK_MS, &answer)) {
-            sweep_take(sweep, &answer);
-            g_byte_array_unref(answer.reply);
-        }
-    }
+    add_storm(sweep);
+    run_capsules(sweep);
 }
 
 /* Asks for the run folder of the first seed that cost too much. Such a run is
@@ -597,7 +623,7 @@ add_storm(Sweep *sweep)
 
         if (g_str_has_prefix(one->message, RUN_COST_EXCEEDED)) {
             SweepKind kind = {g_strdup(""),
-                              {one->first_variant, one->first_seed}};
+                              .unit = {one->first_variant, one->first_seed}};
 
             g_array_append_val(sweep->capsules, kind);
             return;

@@ -169,7 +169,6 @@ run_one(const SweepJob *job, unsigned at, SweepReply *reply, GByteArray *tail)
     options.out = job->capsule;
     options.signature = signature;
     options.explains = job->signature != NULL;
-    options.explains_kind = true;
     options.plan_given = job->without_faults ? &no_faults : NULL;
     reply->began = real_clock_date();
     /* A capsule repeats a run from any earlier time of the sweep. */
@@ -241,18 +240,50 @@ no_files(RunOptions *options)
     options->capture_pcap = options->capture_pcapng = false;
 }
 
+/* Returns the scenario of @unit, or NULL. Sets *@seed, and *@sets, which the
+ * caller owns, too. */
+static Scenario *
+parse_unit(const SweepWork *work, const SweepUnit *unit, uint64_t *seed,
+           char ***sets, GError **error)
+{
+    const ResultsTry *try = results_try(unit->seed);
+
+    *seed = try != NULL ? try->seed : unit->seed;
+    *sets = sweep_job_more_sets(work->options, unit->variant,
+                                try ? try->sets : NULL);
+    return scenario_parse(
+        work->scenario_text, work->scenario_size, work->options->run->scenario,
+        (const char *const *)*sets, g_strv_length(*sets), *seed, error);
+}
+
+uint64_t
+sweep_job_fault_kinds(const SweepWork *work, const SweepUnit *unit)
+{
+    g_auto(GStrv) sets = NULL;
+    uint64_t seed, kinds = 0;
+    Scenario *scenario = parse_unit(work, unit, &seed, &sets, NULL);
+    Plan *drawn = scenario != NULL && work->plan == NULL
+                      ? scenario_plan(scenario, seed)
+                      : NULL;
+    const Plan *plan = work->plan ?: drawn;
+
+    for (unsigned i = 0; plan != NULL && i < plan->count; i++) {
+        kinds |= (uint64_t)1 << plan->faults[i].kind;
+    }
+    plan_free(drawn);
+    scenario_free(scenario);
+    return kinds;
+}
+
 /* Clears @options->no_fork if a program needs a process for each run. */
 static int
 run_unit(const SweepWork *work, const SweepUnit *unit, RunOptions *options,
          RunResult *result, GError **error)
 {
     const ResultsTry *try = results_try(unit->seed);
-    uint64_t seed = try != NULL ? try->seed : unit->seed;
-    g_auto(GStrv) sets = sweep_job_more_sets(work->options, unit->variant,
-                                             try ? try->sets : NULL);
-    Scenario *scenario = scenario_parse(
-        work->scenario_text, work->scenario_size, options->scenario,
-        (const char *const *)sets, g_strv_length(sets), seed, error);
+    g_auto(GStrv) sets = NULL;
+    uint64_t seed;
+    Scenario *scenario = parse_unit(work, unit, &seed, &sets, error);
     int status;
 
     if (scenario == NULL) {
@@ -362,7 +393,7 @@ fill_violation(ResultsRow *row, const RunResult *result)
         row->violation = result->violations[0];
         row->stall = result->stall;
         signature_of(result, row->signature);
-        signature_add_cause(row->signature, row->stall.cause);
+        signature_add_cause(row->signature, row->stall.needs);
     } else {
         g_strlcpy(row->violation.message, result->unknown,
                   sizeof(row->violation.message));

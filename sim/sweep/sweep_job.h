@@ -31,7 +31,7 @@ typedef struct SweepJob {
     unsigned count;
     /* If set, the job writes the capsule of units[0] to this path. */
     char *capsule;
-    /* If set, units[0] runs again to explain this failure; "": a storm. */
+    /* If set, units[0] runs again to explain or keep this failure; "": a storm. */
     char *signature;
     bool repeats;        /* its results replace outdated rows */
     bool without_faults; /* units[0] runs with an empty plan */
@@ -89,5 +89,7 @@ char **sweep_job_more_sets(const SweepOptions *options, unsigned variant,
  * caller owns it. */
 char *sweep_job_command(const SweepOptions *options, const SweepUnit *unit,
                         const char *verb);
+/* Returns a bit for each FaultKind in the plan of @unit. */
+uint64_t sweep_job_fault_kinds(const SweepWork *work, const SweepUnit *unit);
 
 #endif

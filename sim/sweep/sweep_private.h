@@ -10,11 +10,14 @@
 
 /* The most kinds of failures that get a capsule. Nobody would read more. */
 #define SWEEP_CAPSULES_MAX 100u
+/* The most causes that are looked for behind one signature. */
+#define SWEEP_CAUSES_MAX 4u
 
 /* A kind of failure that needs a capsule, and the run for it. */
 typedef struct SweepKind {
     char *signature;
     SweepUnit unit;
+    bool tests; /* the run only tests the cause, and leaves no capsule */
 } SweepKind;
 
 struct Sweep {
@@ -59,6 +62,12 @@ bool sweep_choose_try(Sweep *sweep, SweepUnit *unit, GError **error);
 /* Returns true if the sweep has snapshots and few seeds. Its capsules then wait
  * for the end, so that each is made once. */
 bool sweep_is_short(const Sweep *sweep);
+/* Adds a run to Sweep.capsules for each kind that may get a cause, unless it is
+ * in the set @tested. Returns false if there is none. */
+bool sweep_causes_ask(Sweep *sweep, GHashTable *tested);
+/* Stores the result of such a run. */
+void sweep_causes_take(Sweep *sweep, const SweepJob *job,
+                       const SweepReply *reply);
 /* Writes the results in @answer. */
 void sweep_take(Sweep *sweep, const PoolAnswer *answer);
 /* Takes @error and stops the sweep with it, unless it is already stopping. */

@@ -191,11 +191,10 @@ note_kind(Sweep *sweep, const ResultsRow *row, const char *signature)
         progress.news = news;
         options->progress(options->user, &progress);
     }
-    /* A capsule is the only run that explains a missed criterion. That costs
-     * several runs, so it waits until the fastest seed is known. */
+    /* The kind of a stall changes when sweep_causes.c has tested it. */
     if (!options->no_capsules &&
         (sweep->closing ||
-         (!sweep_is_short(sweep) && !signature_is_criterion(signature))) &&
+         (!sweep_is_short(sweep) && !signature_may_get_cause(signature))) &&
         sweep->progress.groups <= SWEEP_CAPSULES_MAX) {
         kind.signature = g_strdup(signature);
         g_array_append_val(sweep->capsules, kind);
@@ -262,12 +261,8 @@ take_capsule(Sweep *sweep, const SweepJob *job, const SweepReply *reply)
 {
     GError *error = NULL;
 
-    if (reply->status < RUN_BAD_ARGUMENTS &&
-        strcmp(reply->row.signature, job->signature) == 0 &&
-        !results_add_explanation(sweep->folder.results, &reply->row, &error)) {
-        sweep_fail(sweep, RUN_INTERNAL, error);
-    } else if (job->capsule == NULL) {
-        return; /* the job had only to explain the failure */
+    if (job->capsule == NULL) {
+        sweep_causes_take(sweep, job, reply);
     } else if (reply->status >= RUN_BAD_ARGUMENTS && reply->died) {
         ResultsRow *row = g_new(ResultsRow, 1);
 

@@ -99,10 +99,10 @@ results_add_explanation(Results *results, const ResultsRow *row, GError **error)
     if (stall->cause[0] == '\0' && row->excuse[0] == '\0') {
         return true;
     }
-    lines = mask_text(signature_is_criterion(row->signature)
-                          ? g_strconcat(STALL_OUTPUT_CAUSE, stall->cause, "\n",
-                                        stall->lines, NULL)
-                          : g_strdup(stall->lines));
+    if (stall->cause[0] != '\0') {
+        lines = mask_text(g_strconcat(STALL_OUTPUT_CAUSE, stall->cause, "\n",
+                                      stall->lines, NULL));
+    }
     return results_run(results, error,
                        "REPLACE INTO explanations VALUES (%u, %lld,"
                        "  nullif(%Q, ''), nullif(%Q, ''))",

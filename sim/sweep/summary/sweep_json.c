@@ -193,7 +193,7 @@ add_group(JsonBuilder *json, const SweepSummary *summary, unsigned at)
     MEMBER("fastest_events", int, (gint64)group->fastest_events);
     MEMBER("fastest_virtual_ns", int, (gint64)group->fastest_virtual_ns);
     MEMBER("message", string, group->message);
-    stall_output_json(json, signature_cause(group->signature), group->stall);
+    stall_output_json(json, signature_guess(group->signature), group->stall);
     MEMBER("capsule", string, capsule);
     MEMBER("entry", string, entry ?: "");
     if (sweep_known_without_faults(summary, group)) {

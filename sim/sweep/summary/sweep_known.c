@@ -70,11 +70,8 @@ sweep_known_print_new(FILE *stream, const SweepSummary *summary)
             &g_array_index(summary->groups, ResultsGroup, i);
         g_autofree char *entry =
             known_failures_entry(one->portable, one->first_seed);
-        g_autofree char *head =
-            entry ? g_strndup(entry, strcspn(entry, "\n") + 1) : NULL;
 
-        /* The causes of a stall share one entry. */
-        g_string_append(text, head && !strstr(text->str, head) ? entry : "");
+        g_string_append(text, entry ?: "");
     }
     for (unsigned i = 0; i < MIN(unknowns, NEW_SHOWN); i++) {
         const ResultsUnknown *one =

@@ -26,7 +26,7 @@ sweep() {
 sweep 01 pause
 "$build/tests/sim/sweep/ask_sqlite" "$out/results.sqlite" 'DROP TABLE explanations'
 "$build/tests/sim/sweep/ask_sqlite" "$out/results.sqlite" \
-    "UPDATE runs SET signature = substr(signature, 1, instr(signature, '; cause') - 1)"
+    "UPDATE runs SET signature = substr(signature, 1, instr(signature, '; tested') - 1)"
 sweep 02 pause --since nights/2026-01-01/pause
 says '^    ongoing, '
 sed -n '/^- kind/,$p' stdout >known.yaml
@@ -49,7 +49,8 @@ for file in summary junit.xml "$out"/failures/*/report.html all/report.html \
     grep -q 'c3  *is blocked' "$file" || fail "$file does not explain the stall"
 done
 expect 0 "$seedbed" shrink "$out"/failures/*
-expect 0 "$seedbed" sweep tiny.yaml --repeat 1 --no-out --set "$set" --known known.yaml
+expect 0 "$seedbed" sweep tiny.yaml --repeat 1 --no-out --known known.yaml
+expect 1 "$seedbed" sweep tiny.yaml --repeat 1 --no-out --set "$set" --known known.yaml
 
 # An older release stored a cause for a missed criterion. Its kind goes on.
 cat >raft.yaml <<END

@@ -157,7 +157,7 @@ sql() { # a sweep folder, and a statement
 # A sweep explains only one run that misses a criterion, with any number of jobs.
 for jobs in 1 2; do
     expect 1 "$seedbed" sweep "$@" --seeds 1..6 --jobs $jobs --out swept$jobs
-    says '^  criterion: steps >= 100$'
+    says '^  criterion: steps >= 100; tested: it needs a lasting pause$'
     says '^      cause +a node is paused$'
     says '^      n2 +is paused: fault 1 \(pause n2\)'
     sql swept$jobs 'SELECT count(*), seed FROM explanations' >explained$jobs
@@ -211,10 +211,38 @@ expect: {safety: true, drained_within: 2 s}
 END
 stalls broker.yaml '{at: 2 s, kind: pause, nodes: c3}' '.* is paused'
 says '^  message [0-9]+ at offset [0-9]+ of .*: c3 has it, and does not acknowledge it'
-# The cause of any other stall is part of its kind, so each run is explained.
-expect 1 "$seedbed" sweep broker.yaml --seeds 1..3 --out drained --set 'faults.timed=[{at: 2 s, kind: pause, nodes: c3}]'
-says '^  drained.*; cause of the stall: .* is paused$'
-[ "$(sql drained 'SELECT count(*) FROM explanations')" = 3 ] || fail "a stall is not explained"
+# A sweep tests each kind once. Runs that lack its fault are another kind.
+set -- sweep broker.yaml --seeds 1..3 --set 'faults.timed=[{at: 2 s, kind: pause, nodes: c3}]' \
+    --vary faults.timed.0.kind=pause,partition
+expect 1 "$seedbed" "$@" --out drained
+says '^  drained.*; tested: it needs a lasting pause$'
+says '^  drained.*; tested: it needs a lasting partition$'
+says '^    such as: topic jobs, offset [0-9]+ '
+[ "$(sql drained 'SELECT count(*) FROM explanations')" = 2 ] || fail "not one test for each kind"
+
+# An entry that names a cause accepts only that one, also in a run and its replay.
+grep -A 1 '^- kind.*pause"$' stdout >known.yaml
+expect 1 "$seedbed" "$@" --no-out --known known.yaml
+says '3 passed, 3 violated'
+says_not '^  drained.*pause$'
+for case in '0 pause' '1 partition'; do
+    expect "${case% *}" "$seedbed" run broker.yaml --known known.yaml --out accepted \
+        --set "faults.timed=[{at: 2 s, kind: ${case#* }, nodes: c3}]"
+    expect "${case% *}" "$seedbed" replay accepted
+    says '^the same'
+done
+# The cause in an entry of a release was a guess. Such an entry accepts all.
+sed -i 's/; tested: it needs a lasting pause/; cause of the stall: a node is paused/' known.yaml
+expect 0 "$seedbed" "$@" --no-out --known known.yaml
+
+# A member that waits to the end is named, and not one that has waited briefly.
+echo '{duration: 8 s, clients: [{program: kv, think: 500 ms}], expect: {criteria: [members-joined >= 5]},
+  faults: {timed: [{at: 2 s, kind: kill, nodes: n3, for: 300 ms}]},
+  nodes: {count: 5, program: cluster, config: {founders: 3, approval: rule, approve_tags: a, tags-n4-n5: b}}}' >join.yaml
+expect 1 "$seedbed" run join.yaml --no-out
+says '^  cause +a member waits for approval, even without faults$'
+says '^  member 4 +waits for approval$'
+says '^  also +member 5 waits for approval$'
 
 # A client asks all nodes at once, and sets its metric only once.
 cat >both.yaml <<'END'
@@ -246,7 +274,7 @@ says_not ' at n[12]'
 set -- broker.yaml --no-out --set 'clients.2={program: consumer, config: {topics: dead.>, group: g}}' \
     --set 'clients.1.config={topics: jobs, poison: 20%, on_poison: reject}'
 expect 1 "$seedbed" run "$@" --bug broker-dead-letter-lost
-says '^  cause +a message is removed without a dead letter, and no fault is in the way$'
+says '^  cause +a message is removed without a dead letter, even without faults$'
 echo '{duration: 60 s, nodes: {count: 2, program: swim}, expect: {views_within: 20 s}}' >swim.yaml
 expect 1 "$seedbed" run swim.yaml --no-out --bug swim-never-merges \
     --set 'faults.timed=[{at: 5 s, kind: partition, nodes: n2, for: 30 s}]'
@@ -255,6 +283,7 @@ expect 1 "$seedbed" run tasks.yaml --no-out --bug clock-behind-leads --set 'expe
     --set 'nodes={count: 3, program: cluster, config: {founders: 3}}' \
     --set 'clients=[{program: cluster-tasks, think: 5 s, config: {tasks: 1, recurring: 100%}}, {program: kv, think: 1 s}]' \
     --set 'faults.timed=[{at: 3 s, kind: clock-step, nodes: leader, amount: -1 h}, {at: 4 s, kind: heal-core, nodes: followers}]'
-says '^  cause +a cron is overdue, perhaps as a side effect of a fault$'
+says '^  cron [0-9]+ +is overdue'
+says '^  needs +fault 1 \(clock-step'
 expect 1 "$seedbed" run "$scenarios/raft-inherited-backlog.yaml" --no-out --seed 2 --bug kv-backlog-inherited
 says '^  entry [0-9]{1,2} .* until a majority has an entry of its own term; its log ends at entry [0-9]{3}$'

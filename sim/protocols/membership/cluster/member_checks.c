@@ -486,6 +486,8 @@ waiting(const void *family, CheckWaitEach each, void *data)
             checks_cluster(audit->checks)->nodes[id].up) {
             each(data, "member", id, id,
                  "runs, but is offline: no heartbeat of it is committed");
+        } else if (member->status == ROSTER_PENDING) {
+            each(data, "member", id, id, "waits for approval");
         }
     }
 }
