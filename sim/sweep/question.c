@@ -302,7 +302,8 @@ check_names(const Question *question, ScenarioReader *reader,
         g_autofree char *start = g_strconcat(item->key, " ", NULL);
         bool known = axis_has(&question->vary, item->key) ||
                      axis_has(&question->each, item->key) ||
-                     g_strcmp0(question->goal, item->key) == 0;
+                     g_strcmp0(question->goal, item->key) == 0 ||
+                     g_str_equal(item->key, "design");
 
         for (unsigned k = 0; k < question->limit_count; k++) {
             const char *limit = question->keys->limits.lines[k];

@@ -4,7 +4,7 @@
 
 #include <math.h>
 
-#define DOTS_MAX 100u /* of a point, besides those that miss */
+#define DOTS_MAX 400u /* of a point, besides those that miss */
 
 void
 question_panels_clear_marks(Marks *marks)

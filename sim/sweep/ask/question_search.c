@@ -513,6 +513,26 @@ run_new_seeds(Search *search, QuestionPoint *point, bool all)
     }
 }
 
+/* Gives the new seeds to the values before @best that have missed too often in
+ * the search. Returns true if none of them is rejected. */
+static bool
+clear_the_way(Search *search, const QuestionPoint *best)
+{
+    for (int i = 0; i < search->count; i++) {
+        QuestionPoint *point = &search->points[i];
+
+        if (point != best && point->eligible &&
+            !question_answer_keeps(question_answer_total(point),
+                                   search->question->share)) {
+            run_new_seeds(search, point, false);
+            if (search->waits || point->rejected) {
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
 /* Returns true if new seeds have changed what is known of some value. */
 static bool
 confirm(Search *search, QuestionPoint *best)
@@ -525,6 +545,10 @@ confirm(Search *search, QuestionPoint *best)
         search->first_new += question->confirm_seeds_max;
     }
     search->confirming = best;
+    if (question->goal == NULL && question->sign != 0 &&
+        !clear_the_way(search, best)) {
+        return true;
+    }
     run_new_seeds(search, best, false);
     if (search->waits || best->rejected) {
         return true;

@@ -177,12 +177,17 @@ say_kept(GString *out, const QuestionAnswer *answer, const QuestionCase *one,
     }
     g_string_append(out, " in ");
     say_seeds(out, answer, one, 1);
+    if (answer->question->share_given && answer->question->limit_count > 0) {
+        SAY(out, ", where %g %% are needed", 100 * answer->question->share);
+    }
 }
 
 static const char *
 noun_of(const QuestionAnswer *answer)
 {
-    return answer->key_words ?: answer->question->builds ? "build" : "design";
+    const char *noun = answer->question->builds ? "build" : "design";
+
+    return answer->key_words ?: question_name(answer->question, noun) ?: noun;
 }
 
 /* Values that are no numbers have only the order of their list. */

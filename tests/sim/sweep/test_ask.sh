@@ -97,6 +97,12 @@ for seed in 1 1001; do
 done
 ask 0 --set question.share=70%
 says '^The highest x shown to give bad ≤ 1 in 70 % of the seeds is 480: it does so in [0-9]+ of 80 new seeds, '
+# Chance misses in the search need new seeds before the search may pass them.
+scenario 'metric("bad", x == 2 and math.random(100) <= 10 and 2 or 0)' \
+    'vary: {nodes.config.x: [1, 2, 3]}' 'want: highest' 'limits: [bad <= 1]'
+ask 0 --seed 1
+says ' is 1: .*beyond that gap, 3 passes again'
+scenario 'metric("bad", math.random(100) <= (x >= 100 and 10 or 0) and 2 or 0)' "$range" 'want: highest' 'limits: [bad <= 1]'
 
 # Only new seeds confirm. No value that could have been chosen has run them.
 ask 0 --seed 1001 --jobs 1
