@@ -22,7 +22,7 @@
 typedef struct Request {
     char **folders; /* ended by NULL */
     char *repeat, *jobs, *today, *out, *junit;
-    gboolean json, quiet;
+    gboolean counts, json, quiet;
     RetestOptions options;
     bool owns_out; /* the folder `out` exists, and has no old failures */
 } Request;
@@ -45,6 +45,9 @@ cmd_retest(int argc, char **argv)
         {"repeat", 0, 0, G_OPTION_ARG_STRING, &request.repeat,
          "number of seeds for each plan, from its own on (default: 20 to 1000)",
          "N"},
+        {"count", 0, 0, G_OPTION_ARG_NONE, &request.counts,
+         "go on after a failure, and count the seeds that fail as before",
+         NULL},
         {"set", 0, 0, G_OPTION_ARG_FILENAME_ARRAY, &request.options.sets,
          "set a key of each scenario, such as nodes.program; may be repeated",
          "path.to.key=VALUE"},
@@ -172,6 +175,7 @@ judge(Request *request, GError **error)
     RetestOptions *options = &request->options;
     uint64_t number = 0;
 
+    options->counts = request->counts;
     if (request->repeat != NULL &&
         !command_number(request->repeat, 1, UINT64_MAX, &options->seeds)) {
         g_set_error(error, RETEST_REFUSED, 0,

@@ -298,7 +298,8 @@ wants_more(const Attempt *attempt, const RetestOptions *options)
 {
     const RetestResult *result = &attempt->result;
 
-    if (result->outcome == RETEST_FAILS || result->outcome == RETEST_ERROR) {
+    if ((result->outcome == RETEST_FAILS && !options->counts) ||
+        result->outcome == RETEST_ERROR) {
         return false;
     }
     if (options->seeds != 0) {
@@ -483,7 +484,11 @@ judge(const RetestPlan *plan, RunOptions *run, bool nearby, Attempt *attempt)
                                 row->violation.message)) {
         result->outcome = RETEST_FAILS;
         result->violated += nearby;
-    } else if (result->outcome == RETEST_DIFFERS || nearby) {
+        if (result->as_before++ > 0) {
+            return survived;
+        }
+    } else if (result->outcome == RETEST_FAILS ||
+               result->outcome == RETEST_DIFFERS || nearby) {
         return survived;
     } else if (broken) {
         result->outcome = RETEST_ERROR;

@@ -32,6 +32,7 @@ typedef struct RetestOptions {
     char **criteria;     /* of today's scenario, or NULL; they are not judged */
     Scenario *today;     /* has the code for all plans, or NULL */
     uint64_t seeds;      /* for each plan, from its own on; 0: the default */
+    bool counts;         /* a failure does not end the seeds of a plan */
     unsigned jobs;       /* 0: one for each core */
     const char *out;     /* for the run folders of failures, or NULL */
     const char *command; /* of this retest */
@@ -42,6 +43,7 @@ typedef struct RetestResult {
     RetestOutcome outcome;
     uint64_t seed; /* of the run that decided */
     uint64_t runs, passed, violated;
+    uint64_t as_before; /* runs with the old failure */
     char message[512];
     char signature[SIGNATURE_SIZE];            /* of that run */
     char run_folder[SIGNATURE_SLUG_SIZE + 16]; /* its name in `out`, or "" */

@@ -225,7 +225,12 @@ describe(const RetestPlan *plan, const RetestOptions *options)
         g_string_prepend(text, "still ");
     }
     g_string_append_printf(text, "\n    %s\n", headline);
-    if (result->outcome == RETEST_DIFFERS && plan->finding == NULL) {
+    if (result->outcome == RETEST_FAILS && options->counts &&
+        plan->finding == NULL) {
+        g_string_append_printf(
+            text, "    %" PRIu64 " of %" PRIu64 " seeds failed as before\n",
+            result->as_before, result->runs);
+    } else if (result->outcome == RETEST_DIFFERS && plan->finding == NULL) {
         g_string_append_printf(
             text, "    %" PRIu64 " of %" PRIu64 " seed%s failed\n",
             result->violated, result->runs, result->runs == 1 ? "" : "s");
@@ -345,6 +350,7 @@ add_plan(JsonBuilder *json, const RetestPlan *plan,
         MEMBER("old_digest", string, digest);
         MEMBER("runs", int, (gint64)result->runs);
         MEMBER("violated", int, (gint64)result->violated);
+        MEMBER("as_before", int, (gint64)result->as_before);
         MEMBER("struck", int, (gint64)result->struck);
         json_text_member(json, "others", result->others);
         MEMBER("suspect", boolean, result->suspect);

@@ -25,6 +25,7 @@ trend_new(const char *path, GError **error)
     g_autoptr(GPtrArray) folders = subfolders_list(path);
 
     trend->path = g_canonicalize_filename(path, NULL);
+    trend->history = g_array_new(FALSE, FALSE, sizeof(TrendRecord));
     trend->nights = g_ptr_array_new_with_free_func(night_free);
     trend->scenarios = g_ptr_array_new_with_free_func(scenario_drop);
     trend->plans = g_ptr_array_new_with_free_func(row_free);
@@ -60,6 +61,7 @@ trend_new(const char *path, GError **error)
         trend_read_retests(trend, i);
     }
     trend_judge(trend);
+    trend_history_update(trend);
     return g_steal_pointer(&trend);
 }
 
@@ -68,7 +70,12 @@ static TrendNight *
 night_new(const char *path)
 {
     TrendNight *night = g_new0(TrendNight, 1);
+    g_autofree char *file = g_build_filename(path, TREND_COMMIT, NULL);
+    g_autofree char *text = NULL;
 
+    if (g_file_get_contents(file, &text, NULL, NULL)) {
+        night->commit = g_utf8_make_valid(text, (gssize)strcspn(text, "\r\n"));
+    }
     night->path = g_canonicalize_filename(path, NULL);
     night->name = g_filename_display_basename(path);
     night->dated = subfolders_is_dated(night->name);
@@ -234,6 +241,7 @@ trend_free(Trend *trend)
     g_ptr_array_unref(trend->nights);
     g_ptr_array_unref(trend->scenarios);
     g_ptr_array_unref(trend->plans);
+    g_array_unref(trend->history);
     g_free(trend->path);
     g_free(trend);
 }
@@ -253,6 +261,7 @@ night_free(void *data)
     g_free(night->path);
     g_free(night->name);
     g_free(night->begun);
+    g_free(night->commit);
     g_free(night);
 }
 

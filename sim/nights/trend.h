@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The sweeps of many nights, side by side. Each folder below the given one that
- * has sweeps is a night. Nothing is stored but the sweeps, so the same folders
- * always give the same trend. */
+ * has sweeps is a night. Only trend_history.h stores more than the sweeps. */
 #ifndef SEEDBED_TREND_H
 #define SEEDBED_TREND_H
 
@@ -10,13 +9,16 @@
 #include <stdint.h>
 #include <stdio.h>
 
+#include "sim/nights/trend_history.h"
 #include "sim/run/conditions/conditions.h"
 #include "sim/sweep/database/results.h"
 
 #define TREND_FILE "trend.html"
 /* If a night's folder has this file, its news is told with the last night's. */
 #define TREND_UNREPORTED "unreported"
-#define TREND_ERROR      (g_quark_from_static_string("seedbed-trend"))
+/* A file in a night's folder, with the commit of the user's project. */
+#define TREND_COMMIT "commit"
+#define TREND_ERROR  (g_quark_from_static_string("seedbed-trend"))
 
 /* What became of a kind of failure, or of an old plan, in one night. */
 typedef enum TrendState {
@@ -80,6 +82,7 @@ typedef struct TrendWork {
     uint64_t halted;    /* runs in which a node halted by itself */
     uint64_t exhausted; /* runs that failed for lack of memory or disk space */
     GTree *signs;       /* name of a fact or metric -> TrendRate; or NULL */
+    TrendSums times[TREND_HISTORY_TIMES];
     bool idle; /* the nodes seem to do no work, so a pass proves nothing */
 } TrendWork;
 
@@ -115,6 +118,7 @@ typedef struct TrendNight {
     char *path, *name;
     bool unreported;   /* its folder has the file TREND_UNREPORTED */
     bool dated;        /* its name begins with a date */
+    char *commit;      /* the first line of TREND_COMMIT, or NULL */
     char *begun;       /* of its first sweep, in UTC; or "" */
     GPtrArray *sweeps; /* paths */
     TrendCanary canary;
@@ -130,6 +134,7 @@ typedef struct Trend {
     GPtrArray *nights;    /* of TrendNight, the oldest first; at least one */
     GPtrArray *scenarios; /* of TrendScenario */
     GPtrArray *plans;     /* of TrendRow */
+    GArray *history;      /* of TrendRecord, the oldest first */
 } Trend;
 
 /* Reads the nights in the folder @path. A sweep that cannot be read is a

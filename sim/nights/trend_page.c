@@ -33,6 +33,7 @@ trend_page_write(const Trend *trend, const char *path, GError **error)
     trend_table_overview(&page);
     add_news(&page);
     trend_table(&page);
+    trend_history_page(out, trend);
     add_differences(&page);
     add_warnings(&page);
     add_explanation(out);

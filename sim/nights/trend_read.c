@@ -229,6 +229,7 @@ read_work(const Reading *reading, GError **error)
                          ")), sum(verdict = 'violated'),"
                          "  total(cpu_ns / 1e6 * cpu_ns / 1e6) FROM runs",
                          sums, 6, error) ||
+        !trend_history_measure(reading->results, work->times, error) ||
         !trend_read_signs(work, reading->results, sums[0], error)) {
         return false;
     }
@@ -262,6 +263,8 @@ read_conditions(const Reading *reading, GError **error)
     if (own == NULL) {
         return false;
     }
+    conditions_add(own, CONDITION_GIVEN, "the project's commit",
+                   reading->night->commit);
     if (work->conditions == NULL) {
         work->conditions = g_steal_pointer(&own);
     } else {

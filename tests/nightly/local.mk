@@ -3,7 +3,7 @@ SHELL_TESTS += %D%/test_nightly.sh %D%/test_kinds.sh
 
 # One night of sweeps, as an example for cron, systemd and CI.
 nightlydir = $(pkgdatadir)/examples
-dist_nightly_SCRIPTS = %D%/nightly.sh
+dist_nightly_SCRIPTS = %D%/nightly.sh %D%/first_bad_commit.sh
 dist_nightly_DATA = %D%/seedbed-nightly.timer
 nodist_nightly_DATA = %D%/seedbed-nightly.service
 EXTRA_DIST += %D%/seedbed-nightly.service.in %D%/soak_all.sh

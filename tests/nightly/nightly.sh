@@ -26,6 +26,11 @@
 #   REPEAT    the seeds for each old plan (default: 20 to 1000, by their cost)
 #   SHRINK    how long to shrink the first failure of a new kind (default: 60s),
 #             for at most five kinds in a night; "off": not at all
+#   BUILD_COMMAND  builds your project at the top of a fresh clone, such as "make";
+#             if it is set, the mail names the first bad commit of these kinds
+#   PROJECT   its git checkout (default: that of the first SCENARIO, or else of
+#             the current folder)
+#   BISECT    how long to look for each commit (default: 10min)
 #   VERBOSE   if not empty, also print the summary of each sweep
 set -eu
 
@@ -88,6 +93,11 @@ all=$(seconds "${FOR:-8h}") ||
 shrink=off
 [ "${SHRINK:-}" = off ] || shrink=$(seconds "${SHRINK:-60s}") ||
     refuse "SHRINK: found '$SHRINK', expected a time such as 60s, or off"
+bisect=$(seconds "${BISECT:-10min}") ||
+    refuse "BISECT: found '$BISECT', expected a time such as 10min"
+project=${PROJECT:-$([ -e "$1" ] && dirname "$1" || echo .)}
+commit=$(git -C "$project" rev-parse --verify --quiet HEAD 2>/dev/null) ||
+    [ -z "${PROJECT:-}" ] || refuse "PROJECT: found '$PROJECT', expected a git checkout"
 share=$((all / $#))
 [ "$share" -gt 0 ] || share=1
 
@@ -104,12 +114,12 @@ retest_options() {
     done
 }
 
-# logged FILE ARGUMENT...: runs seedbed, with its summary into FILE. It runs in
+# logged FILE COMMAND...: runs the command, with its summary into FILE. It runs in
 # the background, because a shell handles no signal during other commands.
 logged() {
     log=$1 status=0
     shift
-    "$seedbed" "$@" >"$log" &
+    "$@" >"$log" &
     child=$!
     [ -z "$stopped" ] || stop
     wait $child || status=$?
@@ -196,19 +206,54 @@ keep_plans() {
     done
 }
 
-# Shrinks the first failures of the kinds that keep_plans has noted as new, and
-# adds their plans to the mail. This does not change the exit code.
-shrink_new() {
-    before=$worst left=5
-    while IFS= read -r new && [ -z "$stopped" ] && [ $((left -= 1)) -ge 0 ]; do
-        new=$results/$new
-        [ -d "$new" ] || continue
-        # shellcheck disable=SC2046  # they are words
-        logged "$new/shrunk.txt" shrink "$new" --for "${shrink}s" \
-            $(retest_options | grep -E '^(--jobs|-j)') 2>"$new/shrunk.log"
-        [ -s "$new/shrunk.txt" ] || echo "not shrunk: $(tail -n 1 "$new/shrunk.log")"
-        sed '1s/^/\nshrunk: /; 2d; /^ *before  *after$/,/^$/d; /^$/d' "$new/shrunk.txt"
+# shrink_kind FOLDER: shrinks a failure, and adds its plan to the mail.
+shrink_kind() {
+    # shellcheck disable=SC2046  # they are words
+    logged "$1/shrunk.txt" "$seedbed" shrink "$1" --for "${shrink}s" \
+        $(retest_options | grep -E '^(--jobs|-j)') 2>"$1/shrunk.log"
+    [ -s "$1/shrunk.txt" ] || echo "not shrunk: $(tail -n 1 "$1/shrunk.log")"
+    sed '1s/^/\nshrunk: /; 2d; /^ *before  *after$/,/^$/d; /^$/d' "$1/shrunk.txt"
+}
+
+# Prints the commit of the last night before $1 that has swept the scenario $2.
+good_commit() {
+    find "$results/" -mindepth 3 -maxdepth 3 -path "*Z/$2/summary.json" | sort |
+        sed -n "\\,/$1/[^/]*/summary.json\$,q; s,/[^/]*/summary.json\$,,p" | tail -n 1 |
+        { IFS= read -r earlier && cat "$earlier/commit" 2>/dev/null; }
+}
+
+# bisect_kind NIGHT/NAME/failures/KIND SCENARIO...: adds its commit to the mail.
+bisect_kind() {
+    new=$results/$1 own_night=${1%%/*} name=${1#*/}
+    name=${name%%/*}
+    shift
+    while [ $# -gt 0 ] && [ "$(name_of "$1")" != "$name" ]; do
+        shift
+    done
+    [ $# -gt 0 ] && bad=$(cat "$results/$own_night/commit" 2>/dev/null) || return 0
+    if ! good=$(good_commit "$own_night" "$name"); then
+        echo "  no commit is named: no earlier night has recorded one for $name"
+        return 0
+    fi
+    plan=$new/shrunk
+    [ -e "$plan/run.json" ] || { plan=$new && printf '\n%s:\n' "$new"; }
+    logged "$new/commit.txt" env SEEDBED="$seedbed" PROJECT="$project" BISECT="$bisect" \
+        CLONE="$clone" OPTIONS="$(retest_options)" \
+        sh "$(dirname "$(realpath "$0")")/first_bad_commit.sh" "$plan" "$1" "$good" "$bad"
+    sed 's/^/  /' "$new/commit.txt"
+}
+
+# explain_new SCENARIO...: looks closer at the kinds that keep_plans has noted as
+# new. This does not change the exit code.
+explain_new() {
+    before=$worst left=5 clone=$results/.clone
+    rm -rf "$clone"
+    while IFS= read -r kind && [ -z "$stopped" ] && [ $((left -= 1)) -ge 0 ]; do
+        [ -d "$results/$kind" ] || continue
+        [ "$shrink" = off ] || shrink_kind "$results/$kind"
+        [ -z "${BUILD_COMMAND:-}" ] || [ -n "$stopped" ] || bisect_kind "$kind" "$@"
     done <"$results/.new"
+    rm -rf "$clone"
     worst=$((${stopped:-0} && before < 2 ? 2 : before))
 }
 
@@ -263,6 +308,8 @@ until night=$(date -u +%Y-%m-%dT%H%M%SZ) &&
     sleep 1
 done
 : >"$results/$night/unreported"
+[ -z "$commit" ] || echo "$commit" >"$results/$night/commit"
+touch "$results/history.tsv"
 # This leaves room for a million seeds before those of the next second.
 seed=${SEED:-$(echo "${night#??}" | tr -dc 0-9)000000}
 stopped='' child=''
@@ -294,7 +341,7 @@ for scenario in "$@"; do
         # If this folder stays empty, the trend has a warning.
         mkdir -p "$out.retest"
         # shellcheck disable=SC2046  # they are words
-        logged "$out.retest.txt" retest "$plans" --out "$out.retest" \
+        logged "$out.retest.txt" "$seedbed" retest "$plans" --out "$out.retest" \
             --junit "$out.retest.xml" \
             ${today:+--program-of "$today"} ${repeat:+--repeat "$repeat"} \
             $(retest_options)
@@ -302,7 +349,7 @@ for scenario in "$@"; do
     [ -n "$stopped" ] || since=$(last_sweep) || since=
     [ -z "$stopped" ] || break
     # shellcheck disable=SC2086  # OPTIONS are words
-    logged "$out.txt" sweep "$scenario" --canary --seed "$seed" --for "${share}s" \
+    logged "$out.txt" "$seedbed" sweep "$scenario" --canary --seed "$seed" --for "${share}s" \
         --out "$out" --junit "$out.xml" ${since:+--since "$since"} ${OPTIONS:-}
     # An option such as --dry-run ends a sweep well, but without results.
     [ -e "$out/results.sqlite" ] || worst=$((worst > 2 ? worst : 2))
@@ -323,7 +370,7 @@ status=0
 "$seedbed" trend "$results" --news || status=$?
 [ $status != 0 ] || rm -f "$results"/*Z/unreported
 [ $status -le $worst ] || worst=$status
-[ "$shrink" = off ] || [ ! -s "$results/.new" ] || shrink_new
+[ ! -s "$results/.new" ] || explain_new "$@"
 rm -f "$results/.new"
 # The news may have commands that name a killed night.
 keep_nights $((keep + killed))

@@ -1,0 +1,154 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+#
+# first_bad_commit.sh FAILURE SCENARIO GOOD [BAD]
+# Prints the first commit after GOOD, up to BAD (default: HEAD), with which the
+# run folder FAILURE fails. A shrunk folder is best. Each commit is built in a
+# clone, and runs the code that SCENARIO names there. The checkout stays as it is.
+#
+# The exit code is 0 if a commit is named, and 1 if none is.
+#
+# From the environment:
+#   BUILD_COMMAND  builds the project at its top; for scripts alone, it is `true`
+#   PROJECT        a folder of the checkout (default: the current one)
+#   SEEDBED        the program (default: seedbed, from $PATH); if it is in the
+#                  project, each commit has its own
+#   BISECT         the most seconds for the search (default: 600)
+#   CLONE          a folder for the clone, which stays for further searches
+#                  (default: a temporary one)
+#   OPTIONS        further options of `seedbed retest`
+set -eu
+
+# The seeds that tell how often the failure shows.
+sample=40
+# A commit is confirmed if so many seeds fail, and none with its parents. Chance
+# does that in about one of 30 cases.
+confirming=5
+
+if [ $# -lt 3 ] || [ $# -gt 4 ] || [ -z "${BUILD_COMMAND:-}" ]; then
+    sed -n '4,/^set /s/^# \{0,1\}//p' "$0" >&2
+    exit 254
+fi
+# A hook of git sets these, and they would lead to the checkout.
+unset GIT_DIR GIT_WORK_TREE GIT_INDEX_FILE
+top=$(git -C "${PROJECT:-.}" rev-parse --show-toplevel) || exit 254
+good=$(git -C "$top" rev-parse --verify "$3^{commit}") || exit 254
+bad=$(git -C "$top" rev-parse --verify "${4:-HEAD}^{commit}") || exit 254
+failure=$(realpath -e "$1") || exit 254
+deadline=$(($(date +%s) + ${BISECT:-600}))
+work=$(mktemp -d)
+child=
+trap 'rm -rf "$work"' EXIT
+trap '[ -z "$child" ] || kill $child; exit 2' HUP INT QUIT TERM
+clone=$(realpath -m "${CLONE:-$work/clone}")
+
+# Prints the place of the path $1 in the clone, or else the path itself.
+in_clone() {
+    whole=$(realpath -m "$1")
+    case $whole/ in
+    "$top"/*) printf '%s\n' "$clone${whole#"$top"}" ;;
+    *) printf '%s\n' "$whole" ;;
+    esac
+}
+
+describe() {
+    git -C "$top" log -1 --format='%h "%s" (%an, %as)' "$1"
+}
+
+give_up() {
+    echo "no commit is named: $*"
+    exit 1
+}
+
+# FOLDER COMMAND...: runs the command there until the deadline, with its output
+# in the file `log`. It runs in the background, so that a signal ends it at once.
+limited() {
+    left=$((deadline - $(date +%s))) status=0
+    if [ $left -gt 0 ]; then
+        (cd "$1" && shift && exec timeout -k 5 $left "$@") >"$work/log" 2>&1 </dev/null &
+        child=$!
+        wait $child || status=$?
+        child=
+    fi
+    [ "$(date +%s)" -lt $deadline ] ||
+        give_up "the time was up (see BISECT); try git log $(printf %.12s..%.12s "$good" "$bad")"
+    return $status
+}
+
+# Prints a member of the retest's JSON.
+member() {
+    sed -n "s/^ *\"$1\" *: *\"\{0,1\}\([^\",]*\).*/\1/p" "$work/log" | tail -n 1
+}
+
+# COMMIT OPTION...: sets `verdict` to good, bad or skip. For skip, sets `why`.
+judge() {
+    git -C "$clone" checkout --quiet --force --detach "$1"
+    shift
+    verdict=skip why='does not build'
+    limited "$clone" sh -c "$BUILD_COMMAND" || return 0
+    mkdir -p "$here"
+    # shellcheck disable=SC2086  # OPTIONS are words
+    limited "$here" "$seedbed" retest "$failure" --program-of "$scenario" --json \
+        "$@" ${OPTIONS:-} || true
+    why="cannot run the plan: $(member message | grep . || tail -n 1 "$work/log")"
+    case $(member outcome) in
+    fails) verdict=bad ;;
+    passes) verdict=good ;;
+    # Another failure may hide this one.
+    differs) [ $((2 * $(member violated))) -gt "$(member runs)" ] || verdict=good ;;
+    esac
+}
+
+seedbed=$(in_clone "$(command -v "${SEEDBED:-seedbed}")")
+scenario=$2
+[ ! -e "$2" ] || scenario=$(in_clone "$2")
+here=$(in_clone .)
+
+[ "$good" != "$bad" ] ||
+    give_up "there is none since the last good night, so the bug is older, or is not committed"
+git -C "$top" merge-base --is-ancestor "$good" "$bad" ||
+    give_up "$(describe "$good") of the last good night is no ancestor of tonight's commit"
+[ -d "$clone/.git" ] || git clone --quiet --shared --no-checkout "$top" "$clone"
+
+judge "$bad" --repeat $sample --count
+case $verdict:$(member program) in
+skip:*) give_up "a clone of $(describe "$bad") $why" ;;
+good:*) give_up "the plan passes in a clone of $(describe "$bad"); is everything committed and built?" ;;
+*:"$top"/*) [ "$(member program | grep -cF "$clone/")" = 1 ] ||
+    give_up "$2 names its program by an absolute path; make it relative" ;;
+esac
+# With so many seeds, a bad commit passes in about one of a thousand cases.
+seeds=$((7 * sample / $(member as_before)))
+seeds=$((seeds > 20 ? seeds : 20))
+
+judge "$good" --repeat $seeds
+case $verdict in
+skip) give_up "a clone of $(describe "$good") $why" ;;
+bad) give_up "the bug is older than the last good night; the plan also fails with the code of $(describe "$good")" ;;
+esac
+
+# Prints the commits that may still be the first bad one, the oldest first.
+candidates() {
+    git -C "$clone" rev-list --reverse "$bad" --not --glob='refs/bisect/good-*'
+}
+
+git -C "$clone" bisect start --no-checkout "$bad" "$good" >/dev/null
+while [ "$(candidates | wc -l)" -gt 1 ]; do
+    commit=$(git -C "$clone" rev-parse BISECT_HEAD)
+    judge "$commit" --repeat $seeds
+    [ $verdict != bad ] || bad=$commit
+    if ! git -C "$clone" bisect $verdict "$commit" >/dev/null; then
+        echo "the first bad commit is one of these; all but the last do not build, or cannot run the plan:"
+        for commit in $(candidates); do
+            echo "  $(describe "$commit")"
+        done
+        exit 0
+    fi
+done
+
+# Its parents have passed these seeds during the search.
+judge "$bad" --repeat $seeds --count
+failed=$(member as_before)
+[ "${failed:-0}" -ge $confirming ] || printf 'probably the '
+echo "first bad commit: $(describe "$bad")"
+echo "  the plan fails with it in ${failed:-0} of $seeds seeds, and in none with its parent"
