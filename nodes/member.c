@@ -258,8 +258,8 @@ check_file(const MemberProtocol *protocol, const char *file)
     const char *name = protocol->name;
 
     /* A plain loop is fastest: names are short, and every write comes here. */
-    while (*name != '\0') {
-        g_assert(*file++ == *name++);
+    for (; *name != '\0'; file++, name++) {
+        g_assert(*file == *name);
     }
     g_assert(*file == '-');
 }
@@ -278,7 +278,8 @@ deliver_locals(Member *member, const Input *input, unsigned from, Effects *fx)
         if (fx->items[i].kind != EFFECT_LOCAL) {
             continue;
         }
-        g_assert(++delivered <= MEMBER_LOCAL_MAX);
+        delivered++;
+        g_assert(delivered <= MEMBER_LOCAL_MAX);
         g_assert(fx->items[i].local.to <= CHANNEL_MAX);
         place = member->by_channel[fx->items[i].local.to];
         if (place == 0) {

@@ -7,6 +7,10 @@ dist_nightly_SCRIPTS = %D%/nightly.sh %D%/first_bad_commit.sh
 dist_nightly_DATA = %D%/seedbed-nightly.timer
 nodist_nightly_DATA = %D%/seedbed-nightly.service
 EXTRA_DIST += %D%/seedbed-nightly.service.in %D%/soak_all.sh
+EXTRA_DIST += %D%/coverage.sh %D%/coverage_check.py %D%/not_run.txt
+.PHONY: coverage
+coverage:
+	@$(SHELL) $(top_srcdir)/%D%/coverage.sh
 CLEANFILES += %D%/seedbed-nightly.service
 %D%/seedbed-nightly.service: %D%/seedbed-nightly.service.in Makefile
 	$(AM_V_GEN)$(MKDIR_P) %D% && sed -e 's,[@]bindir[@],$(bindir),' \

@@ -5,7 +5,7 @@
 # Runs sweeps for one night, with seeds that no earlier night had. It first runs
 # the canary, which must fail. Then, for each scenario, it runs the fault plans of
 # old failures, and new seeds for its share of the time. At the end it writes
-# RESULTS/trend.html.
+# RESULTS/trend.html. --list prints the default scenarios.
 #
 # It prints nothing unless there is news, so cron sends mail only then. The exit
 # code is not 0 as long as anything fails, for a CI server or systemd's OnFailure=.
@@ -36,9 +36,13 @@ set -eu
 
 seedbed=${SEEDBED:-seedbed}
 results=${RESULTS:-nightly}
-[ $# -gt 0 ] || set -- raft-chaos raft-swarm swim-swarm members-swarm tasks-swarm \
-    broker-chaos broker-cluster broker-full broker-reload broker-rot raft-scrub raft-burst raft-narrow \
-    raft-gray members-gray tasks-gray broker-gray platform/gray
+usual='raft-chaos raft-swarm raft-scrub raft-burst raft-narrow raft-gray
+    swim-swarm members-swarm members-gray
+    tasks-swarm tasks-gray
+    broker-chaos broker-cluster broker-full broker-reload broker-rot broker-gray
+    platform/gray'
+# shellcheck disable=SC2086  # they are words
+[ $# -gt 0 ] || set -- $usual
 
 refuse() {
     echo "nightly: $*" >&2
@@ -73,6 +77,11 @@ for scenario in "$@"; do
     case $scenario in
     -h | --help)
         sed -n '4,/^set /s/^# \{0,1\}//p' "$0"
+        exit 0
+        ;;
+    --list)
+        # shellcheck disable=SC2086  # they are words
+        printf '%s\n' $usual
         exit 0
         ;;
     -*) refuse "found '$scenario', expected a scenario; see --help" ;;
