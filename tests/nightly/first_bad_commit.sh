@@ -3,8 +3,9 @@
 #
 # first_bad_commit.sh FAILURE SCENARIO GOOD [BAD]
 # Prints the first commit after GOOD, up to BAD (default: HEAD), with which the
-# run folder FAILURE fails. A shrunk folder is best. Each commit is built in a
-# clone, and runs the code that SCENARIO names there. The checkout stays as it is.
+# run folder FAILURE fails. Shrink it first, because a small plan fails with more
+# seeds. Each commit is built in a clone, and runs the code that SCENARIO names
+# there. The checkout stays as it is.
 #
 # The exit code is 0 if a commit is named, and 1 if none is.
 #
@@ -34,7 +35,7 @@ unset GIT_DIR GIT_WORK_TREE GIT_INDEX_FILE
 top=$(git -C "${PROJECT:-.}" rev-parse --show-toplevel) || exit 254
 good=$(git -C "$top" rev-parse --verify "$3^{commit}") || exit 254
 bad=$(git -C "$top" rev-parse --verify "${4:-HEAD}^{commit}") || exit 254
-failure=$(realpath -e "$1") || exit 254
+original=$(realpath -e "$1") || exit 254
 deadline=$(($(date +%s) + ${BISECT:-600}))
 work=$(mktemp -d)
 child=
@@ -88,7 +89,7 @@ judge() {
     limited "$clone" sh -c "$BUILD_COMMAND" || return 0
     mkdir -p "$here"
     # shellcheck disable=SC2086  # OPTIONS are words
-    limited "$here" "$seedbed" retest "$failure" --program-of "$scenario" --json \
+    limited "$here" "$seedbed" retest "$work/plan" --program-of "$scenario" --json \
         "$@" ${OPTIONS:-} || true
     why="cannot run the plan: $(member message | grep . || tail -n 1 "$work/log")"
     case $(member outcome) in
@@ -110,22 +111,38 @@ git -C "$top" merge-base --is-ancestor "$good" "$bad" ||
     give_up "$(describe "$good") of the last good night is no ancestor of tonight's commit"
 [ -d "$clone/.git" ] || git clone --quiet --shared --no-checkout "$top" "$clone"
 
-judge "$bad" --repeat $sample --count
-case $verdict:$(member program) in
-skip:*) give_up "a clone of $(describe "$bad") $why" ;;
-good:*) give_up "the plan passes in a clone of $(describe "$bad"); is everything committed and built?" ;;
-*:"$top"/*) [ "$(member program | grep -cF "$clone/")" = 1 ] ||
-    give_up "$2 names its program by an absolute path; make it relative" ;;
-esac
-# With so many seeds, a bad commit passes in about one of a thousand cases.
-seeds=$((7 * sample / $(member as_before)))
-seeds=$((seeds > 20 ? seeds : 20))
+# Returns 0 if the plan $failure tells the good commit from the bad one. Sets the
+# number of `seeds` with which a bad commit passes in one of a thousand cases.
+tells_apart() {
+    # A retest also takes the run folders below the one that it gets.
+    rm -rf "$work/plan"
+    cp -R "$failure" "$work/plan"
+    for below in "$work"/plan/*/; do
+        [ -z "$(find "$below" -name run.json 2>/dev/null)" ] || rm -r "$below"
+    done
+    judge "$bad" --repeat $sample --count
+    case $verdict:$(member program) in
+    skip:*) give_up "a clone of $(describe "$bad") $why" ;;
+    good:*) give_up "the plan passes in a clone of $(describe "$bad"); is everything committed and built?" ;;
+    *:"$clone"/*) ;;
+    *:"$top"/*) give_up "the scenario names its program by an absolute path; make it relative" ;;
+    esac
+    seeds=$((7 * sample / $(member as_before)))
+    seeds=$((seeds > 20 ? seeds : 20))
+    judge "$good" --repeat $seeds
+    [ $verdict != skip ] || give_up "a clone of $(describe "$good") $why"
+    [ $verdict = good ]
+}
 
-judge "$good" --repeat $seeds
-case $verdict in
-skip) give_up "a clone of $(describe "$good") $why" ;;
-bad) give_up "the bug is older than the last good night; the plan also fails with the code of $(describe "$good")" ;;
-esac
+# Shrinking may have led to an older way to fail alike.
+failure=$original/shrunk which='shrunk plan'
+if [ ! -e "$failure/run.json" ] || ! tells_apart; then
+    failure=$original which='unshrunk plan'
+    tells_apart ||
+        give_up "the bug is older than the last good night; the plan also fails with the code of $(describe "$good")"
+    [ ! -e "$original/shrunk/run.json" ] ||
+        echo "the shrunk plan also fails with the last good night's code, so it may show an older bug"
+fi
 
 # Prints the commits that may still be the first bad one, the oldest first.
 candidates() {
@@ -151,4 +168,4 @@ judge "$bad" --repeat $seeds --count
 failed=$(member as_before)
 [ "${failed:-0}" -ge $confirming ] || printf 'probably the '
 echo "first bad commit: $(describe "$bad")"
-echo "  the plan fails with it in ${failed:-0} of $seeds seeds, and in none with its parent"
+echo "  the $which fails with it in ${failed:-0} of $seeds seeds, and in none with its parent"

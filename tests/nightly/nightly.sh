@@ -240,15 +240,14 @@ bisect_kind() {
         shift
     done
     [ $# -gt 0 ] && bad=$(cat "$results/$own_night/commit" 2>/dev/null) || return 0
+    [ -s "$new/shrunk.txt" ] || printf '\n%s:\n' "$new"
     if ! good=$(good_commit "$own_night" "$name"); then
         echo "  no commit is named: no earlier night has recorded one for $name"
         return 0
     fi
-    plan=$new/shrunk
-    [ -e "$plan/run.json" ] || { plan=$new && printf '\n%s:\n' "$new"; }
     logged "$new/commit.txt" env SEEDBED="$seedbed" PROJECT="$project" BISECT="$bisect" \
         CLONE="$clone" OPTIONS="$(retest_options)" \
-        sh "$(dirname "$(realpath "$0")")/first_bad_commit.sh" "$plan" "$1" "$good" "$bad"
+        sh "$(dirname "$(realpath "$0")")/first_bad_commit.sh" "$new" "$1" "$good" "$bad"
     sed 's/^/  /' "$new/commit.txt"
 }
 

@@ -66,6 +66,11 @@ expect 1 "$seedbed" run replace.yaml --no-out \
     --set 'faults.timed=[{at: 2 s, kind: partition, nodes: n4}]'
 says 'NO converged'
 says 'NO caught_up_within'
+# It need not if liveness keeps it cut off.
+expect 0 "$seedbed" run replace.yaml --no-out --set nodes.count=3 --set 'clients=[{rate: 20/s}]' \
+    --set 'expect={caught_up_within: 1 s, liveness: {within: 1 s}}' \
+    --set 'faults.timed=[{at: 2 s, kind: partition, nodes: n1}, {at: 2500 ms, kind: heal-core, nodes: [n2, n3]}]'
+says 'ok caught_up_within'
 
 # Members beyond the first 64 nodes.
 expect 0 "$seedbed" run replace.yaml --out wide --trace text \
