@@ -3,8 +3,8 @@
 #
 # first_bad_commit.sh FAILURE SCENARIO GOOD [BAD]
 # Prints the first commit after GOOD, up to BAD (default: HEAD), with which the
-# run folder FAILURE fails. Shrink it first, because a small plan fails with more
-# seeds. Each commit is built in a clone, and runs the code that SCENARIO names
+# run folder FAILURE fails. If it is shrunk, the plan that fails with more
+# seeds is used. Each commit is built in a clone, and runs the code that SCENARIO names
 # there. The checkout stays as it is.
 #
 # The exit code is 0 if a commit is named, and 1 if none is.
@@ -81,23 +81,44 @@ member() {
     sed -n "s/^ *\"$1\" *: *\"\{0,1\}\([^\",]*\).*/\1/p" "$work/log" | tail -n 1
 }
 
-# COMMIT OPTION...: sets `verdict` to good, bad or skip. For skip, sets `why`.
+build() {
+    git -C "$clone" checkout --quiet --force --detach "$1" &&
+        limited "$clone" sh -c "$BUILD_COMMAND" && mkdir -p "$here"
+}
+
+# PLAN OPTION...: runs the plan with the last build. Sets `verdict` to good, bad
+# or skip.
 judge() {
-    git -C "$clone" checkout --quiet --force --detach "$1"
+    folder=$work/$1
     shift
-    verdict=skip why='does not build'
-    limited "$clone" sh -c "$BUILD_COMMAND" || return 0
-    mkdir -p "$here"
     # shellcheck disable=SC2086  # OPTIONS are words
-    limited "$here" "$seedbed" retest "$work/plan" --program-of "$scenario" --json \
+    limited "$here" "$seedbed" retest "$folder" --program-of "$scenario" --json \
         "$@" ${OPTIONS:-} || true
-    why="cannot run the plan: $(member message | grep . || tail -n 1 "$work/log")"
+    verdict=skip
     case $(member outcome) in
     fails) verdict=bad ;;
     passes) verdict=good ;;
     # Another failure may hide this one.
     differs) [ $((2 * $(member violated))) -gt "$(member runs)" ] || verdict=good ;;
     esac
+}
+
+cannot_run() {
+    give_up "a clone of $(describe "$1") cannot run the plan:" \
+        "$(member message | grep . || tail -n 1 "$work/log")"
+}
+
+# FOLDER PLAN: copies a run folder. A retest would also take those below it.
+copy_plan() {
+    cp -R "$1" "$work/$2"
+    for below in "$work/$2"/*/; do
+        [ -z "$(find "$below" -name run.json 2>/dev/null)" ] || rm -r "$below"
+    done
+}
+
+# Prints the commits that may still be the first bad one, the oldest first.
+candidates() {
+    git -C "$clone" rev-list --reverse "$bad" --not --glob='refs/bisect/good-*'
 }
 
 seedbed=$(in_clone "$(command -v "${SEEDBED:-seedbed}")")
@@ -111,48 +132,48 @@ git -C "$top" merge-base --is-ancestor "$good" "$bad" ||
     give_up "$(describe "$good") of the last good night is no ancestor of tonight's commit"
 [ -d "$clone/.git" ] || git clone --quiet --shared --no-checkout "$top" "$clone"
 
-# Returns 0 if the plan $failure tells the good commit from the bad one. Sets the
-# number of `seeds` with which a bad commit passes in one of a thousand cases.
-tells_apart() {
-    # A retest also takes the run folders below the one that it gets.
-    rm -rf "$work/plan"
-    cp -R "$failure" "$work/plan"
-    for below in "$work"/plan/*/; do
-        [ -z "$(find "$below" -name run.json 2>/dev/null)" ] || rm -r "$below"
-    done
-    judge "$bad" --repeat $sample --count
-    case $verdict:$(member program) in
-    skip:*) give_up "a clone of $(describe "$bad") $why" ;;
-    good:*) give_up "the plan passes in a clone of $(describe "$bad"); is everything committed and built?" ;;
-    *:"$clone"/*) ;;
-    *:"$top"/*) give_up "the scenario names its program by an absolute path; make it relative" ;;
-    esac
-    seeds=$((7 * sample / $(member as_before)))
-    seeds=$((seeds > 20 ? seeds : 20))
-    judge "$good" --repeat $seeds
-    [ $verdict != skip ] || give_up "a clone of $(describe "$good") $why"
-    [ $verdict = good ]
-}
-
-# Shrinking may have led to an older way to fail alike.
-failure=$original/shrunk which='shrunk plan'
-if [ ! -e "$failure/run.json" ] || ! tells_apart; then
-    failure=$original which='unshrunk plan'
-    tells_apart ||
-        give_up "the bug is older than the last good night; the plan also fails with the code of $(describe "$good")"
-    [ ! -e "$original/shrunk/run.json" ] ||
-        echo "the shrunk plan also fails with the last good night's code, so it may show an older bug"
+copy_plan "$original" unshrunk
+plans=unshrunk
+if [ -e "$original/shrunk/run.json" ]; then
+    copy_plan "$original/shrunk" shrunk
+    plans='shrunk unshrunk'
 fi
 
-# Prints the commits that may still be the first bad one, the oldest first.
-candidates() {
-    git -C "$clone" rev-list --reverse "$bad" --not --glob='refs/bisect/good-*'
-}
+# The plan that fails with most seeds comes first.
+build "$bad" || give_up "a clone of $(describe "$bad") does not build"
+for plan in $plans; do
+    judge "$plan" --repeat $sample --count
+    [ $verdict != skip ] || cannot_run "$bad"
+    case $(member program) in
+    "$clone"/*) ;;
+    "$top"/*) give_up "$2 names its program by an absolute path; make it relative" ;;
+    esac
+    [ $verdict = good ] || echo "$(member as_before):$plan" >>"$work/rates"
+done
+[ -s "$work/rates" ] ||
+    give_up "the plan passes in a clone of $(describe "$bad"); is everything committed and built?"
+
+# Shrinking may have led to an older way to fail alike.
+build "$good" || give_up "a clone of $(describe "$good") does not build"
+ranked=$(sort -srn "$work/rates")
+for rate in $ranked; do
+    # With so many seeds, a bad commit passes in one of a thousand cases.
+    plan=${rate#*:} seeds=$((7 * sample / ${rate%:*}))
+    seeds=$((seeds > 20 ? seeds : 20))
+    judge "$plan" --repeat $seeds
+    [ $verdict != skip ] || cannot_run "$good"
+    [ $verdict != good ] || break
+    [ "$plan" = shrunk ] || give_up "the bug is older than the last good night;" \
+        "the plan also fails with the code of $(describe "$good")"
+    echo "the shrunk plan also fails with the last good night's code, so it may show an older bug"
+done
+[ $verdict = good ] || give_up "the unshrunk plan passes in a clone of $(describe "$bad")"
 
 git -C "$clone" bisect start --no-checkout "$bad" "$good" >/dev/null
 while [ "$(candidates | wc -l)" -gt 1 ]; do
     commit=$(git -C "$clone" rev-parse BISECT_HEAD)
-    judge "$commit" --repeat $seeds
+    verdict=skip
+    ! build "$commit" || judge "$plan" --repeat $seeds
     [ $verdict != bad ] || bad=$commit
     if ! git -C "$clone" bisect $verdict "$commit" >/dev/null; then
         echo "the first bad commit is one of these; all but the last do not build, or cannot run the plan:"
@@ -164,8 +185,9 @@ while [ "$(candidates | wc -l)" -gt 1 ]; do
 done
 
 # Its parents have passed these seeds during the search.
-judge "$bad" --repeat $seeds --count
+build "$bad" || give_up "$(describe "$bad") does not build again"
+judge "$plan" --repeat $seeds --count
 failed=$(member as_before)
 [ "${failed:-0}" -ge $confirming ] || printf 'probably the '
 echo "first bad commit: $(describe "$bad")"
-echo "  the $which fails with it in ${failed:-0} of $seeds seeds, and in none with its parent"
+echo "  the $plan plan fails with it in ${failed:-0} of $seeds seeds, and in none with its parent"

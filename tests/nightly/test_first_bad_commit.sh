@@ -68,8 +68,7 @@ says '^    such as: .*found 1 lives'
 says '^  To make it fail: .*n1'
 says_not 'To make it fail: .*pause'
 says "^  first bad commit: $(git rev-parse --short "$bad") \"save a sync\" \(Ada, "
-# A power loss during the first sync has always lost the count.
-says '^  the shrunk plan also fails '
+# The shrunk plan cannot tell: a power loss during the first sync has always lost the count.
 says '^    the unshrunk plan fails with it in [0-9]+ of [0-9]+ seeds, and in none with its parent$'
 says "the project's commit: .*$(printf %.7s "$good")"
 says '^    content of node.lua: '
