@@ -150,8 +150,8 @@ for plan in $plans; do
     esac
     [ $verdict = good ] || echo "$(member as_before):$plan" >>"$work/rates"
 done
-[ -s "$work/rates" ] ||
-    give_up "the plan passes in a clone of $(describe "$bad"); is everything committed and built?"
+passes="the plan passes in a clone of $(describe "$bad"); is everything committed and built?"
+[ -s "$work/rates" ] || give_up "$passes"
 
 # Shrinking may have led to an older way to fail alike.
 build "$good" || give_up "a clone of $(describe "$good") does not build"
@@ -160,20 +160,20 @@ for rate in $ranked; do
     # With so many seeds, a bad commit passes in one of a thousand cases.
     plan=${rate#*:} seeds=$((7 * sample / ${rate%:*}))
     seeds=$((seeds > 20 ? seeds : 20))
-    judge "$plan" --repeat $seeds
+    judge "$plan" --repeat "$seeds"
     [ $verdict != skip ] || cannot_run "$good"
     [ $verdict != good ] || break
     [ "$plan" = shrunk ] || give_up "the bug is older than the last good night;" \
         "the plan also fails with the code of $(describe "$good")"
     echo "the shrunk plan also fails with the last good night's code, so it may show an older bug"
 done
-[ $verdict = good ] || give_up "the unshrunk plan passes in a clone of $(describe "$bad")"
+[ "$verdict" = good ] || give_up "$passes"
 
 git -C "$clone" bisect start --no-checkout "$bad" "$good" >/dev/null
 while [ "$(candidates | wc -l)" -gt 1 ]; do
     commit=$(git -C "$clone" rev-parse BISECT_HEAD)
     verdict=skip
-    ! build "$commit" || judge "$plan" --repeat $seeds
+    ! build "$commit" || judge "$plan" --repeat "$seeds"
     [ $verdict != bad ] || bad=$commit
     if ! git -C "$clone" bisect $verdict "$commit" >/dev/null; then
         echo "the first bad commit is one of these; all but the last do not build, or cannot run the plan:"
@@ -186,7 +186,7 @@ done
 
 # Its parents have passed these seeds during the search.
 build "$bad" || give_up "$(describe "$bad") does not build again"
-judge "$plan" --repeat $seeds --count
+judge "$plan" --repeat "$seeds" --count
 failed=$(member as_before)
 [ "${failed:-0}" -ge $confirming ] || printf 'probably the '
 echo "first bad commit: $(describe "$bad")"
