@@ -8,7 +8,7 @@ read_globals = {
   "count", "disk", "duration", "eventually", "fact", "fault", "groups", "halt",
   "listen", "mailbox", "me", "metric", "nodes", "now", "receive", "send", "sleep",
   "spawn",
-  "at_end", "excused", "invariant", "latest", "on", -- of the observer
+  "at_end", "excuse", "excused", "invariant", "lacks_quorum", "latest", "on", -- of the observer
 }
 
 -- Scripts don't have these parts of Lua.

@@ -241,7 +241,9 @@ void checks_explain(Checks *checks, const char *check, const char *why);
 /* Adds a line to the story of the run. A summary that shortens the story keeps
  * the lines from finish(). */
 void checks_tell(const Checks *checks, const char *text);
-/* Adds a line to the result of checks_idle(). */
+/* Adds a line to the result of checks_idle(). If it begins with CHECKS_EXCUSED,
+ * a sweep counts the run as excused by its observer. */
+#define CHECKS_EXCUSED "excused: "
 void checks_tell_idle(Checks *checks, const char *text);
 /* Names something that the run leaves out. Summaries have one line for each
  * @topic, with each of its items once. Both texts are single lines. */

@@ -20,6 +20,7 @@
 #include <unistd.h>
 
 #include "nodes/hash.h"
+#include "sim/checks/checks.h"
 #include "sim/run/capsule.h"
 #include "sim/run/run_baseline.h"
 #include "sim/run/run_expect.h"
@@ -324,6 +325,25 @@ is_excuse(const CriterionResult *one)
            !criterion_parse_any(one->text, &(Criterion){0}, NULL);
 }
 
+/* Fills in row->idle. An observer's excuse goes to row->excuse instead. */
+static void
+fill_idle(ResultsRow *row, const RunResult *result)
+{
+    g_auto(GStrv) lines = g_strsplit(result->idle, "; ", -1);
+
+    row->idle[0] = '\0';
+    for (char **line = lines; *line != NULL; line++) {
+        if (!g_str_has_prefix(*line, CHECKS_EXCUSED)) {
+            g_strlcat(row->idle, row->idle[0] != '\0' ? "; " : "",
+                      sizeof(row->idle));
+            g_strlcat(row->idle, *line, sizeof(row->idle));
+        } else if (result->verdict == RUN_PASS && row->excuse[0] == '\0') {
+            g_snprintf(row->excuse, sizeof(row->excuse), "observer: %s",
+                       *line + strlen(CHECKS_EXCUSED));
+        }
+    }
+}
+
 static void
 fill_row(ResultsRow *row, const SweepUnit *unit, const RunResult *result)
 {
@@ -376,7 +396,7 @@ fill_row(ResultsRow *row, const SweepUnit *unit, const RunResult *result)
                                         one->measured, ""};
         memcpy(row->limits[i].lacks, one->lacks, sizeof(one->lacks));
     }
-    memcpy(row->idle, result->idle, sizeof(row->idle));
+    fill_idle(row, result);
     memcpy(row->omitted, result->omitted, sizeof(row->omitted));
     row->rates = result->rates;
     row->reached = result->reached;

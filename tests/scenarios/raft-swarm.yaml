@@ -17,9 +17,9 @@ nodes:
   clock: {offset: "0..1 s", drift: "0..500 ppm"}
   service_time: {choose: ["0", "10 us", "50 us"]}
   config:
-    election_timeout: {choose: ["100..200 ms", "150..300 ms", "150..151 ms", "300..900 ms"]}
+    election_timeout: &timeout {choose: ["100..200 ms", "150..300 ms", "150..151 ms", "300..900 ms"], with: timeout}
     heartbeat: {choose: ["20 ms", "50 ms"]}
-    batch_max_entries: {choose: ["1", "3", "1024"]}
+    batch_max_entries: &batch {choose: ["1", "3", "1024"], with: batch}
     inflight_max: {choose: ["1", "4", "256"]}
     snapshot_threshold: {choose: ["5", "30", "200", "8192"]}
     snapshot_spacing: {choose: ["0", "0", "2 KiB", "64 MiB"]}
@@ -28,7 +28,7 @@ nodes:
     segment_size: {choose: ["1 KiB", "64 KiB", "1 MiB"]}
     scrub_interval: {choose: ["300 ms", "60 s", "60 s"]}
     sync_max_in_flight: {choose: ["1", "1", "4"]}
-    pre_vote: {choose: ["on", "on", "off"]}
+    pre_vote: &pre_vote {choose: ["on", "on", "off"], with: pre_vote}
     check_quorum: {choose: ["on", "on", "off"]}
     reads: {choose: ["log", "index", "lease"]}
     follower_reads: {choose: ["on", "off"]}
@@ -78,7 +78,10 @@ clients:
   - {think: "80..100 ms", keys: 20, mix: {write: 1, append: 1}, timeout: "1 s", config: {sessions: on, retry: "100 ms"}}
   - {think: "1950..2000 ms", keys: 20, mix: {write: 1, append: 1}, timeout: "1 s", config: {sessions: on, retry: "100 ms"}}
   - {start: "62 s", timeout: "10 s"}
-  - {script: sleep(0), start: {choose: ["11 s", "11 s", "11 s", "11 s", "12 s", "13 s", "14 s", "15 s", "16 s", "60 s"]}}
+  # The last client tells the observer what the seed drew.
+  - script: fact("settings", config)
+    config: {timeout_range: *timeout, batch: *batch, pre_vote: *pre_vote}
+    start: {choose: ["11 s", "11 s", "11 s", "11 s", "12 s", "13 s", "14 s", "15 s", "16 s", "60 s"]}
 
 faults:
   start: "1 s"
@@ -112,11 +115,43 @@ expect:
   duties: true
   safety: true
   criteria: [settled >= 1]
-  # The last random fault is over at 11 s. After that, a write must succeed.
+  # The last random fault is over at 11 s. After that, a write must succeed. A restart cures
+  # many stalls, so a run may need the one at 61 s only for a known cause. A sweep counts these runs.
   script: |
-    local OK, READ, MEMBERS = 1, 0, 9
+    local OK, READ, MEMBERS, COMMAND, CANDIDATE = 1, 0, 9, 0, 2
+    local RESTART = 61e9
+    local settings, seen, settled = latest("settings"), nil, false
     count("settled", 0)
+
+    -- Notes what the nodes do in the last seconds before the restart.
+    local function watch_stall()
+      seen = {}
+      on("raft.role", function(role)
+        seen.election = seen.election or now() < RESTART and role.role == CANDIDATE
+      end)
+      on("raft.append", function(entry)
+        seen.entries = seen.entries or now() < RESTART and entry.kind == COMMAND
+      end)
+    end
+
+    local function cause()
+      local _, drawn = next(settings)
+      return seen.halted and "every quorum needed a halted node"
+        or seen.election and drawn.timeout_range == "150..151 ms" and "equal timeouts split every vote"
+        or seen.election and drawn.pre_vote == "off" and "without pre_vote, a node deposed every leader"
+        or seen.entries and drawn.batch <= 3 and "small batches did not clear the backlog"
+    end
+
     on("client.outcome", function(call)
-      local wrote = call.outcome == OK and call.operation ~= READ and call.operation ~= MEMBERS
-      if now() > 11e9 and wrote or now() > 90e9 and excused() then count("settled") end
+      if settled then return end
+      if now() > 45e9 and not seen then watch_stall() end
+      if seen and now() < RESTART then seen.halted = lacks_quorum() end
+      if now() > 11e9 and call.outcome == OK and call.operation ~= READ and call.operation ~= MEMBERS then
+        if now() > RESTART then
+          excuse("rescued by the restart: " .. assert(cause(), "no write succeeded until all nodes restarted"))
+        end
+        settled = true
+      end
+      settled = settled or now() > 90e9 and excused()
+      if settled then count("settled") end
     end)

@@ -85,7 +85,7 @@ function print(...)
 end
 
 now, duration, nodes, groups = core.now, core.duration, core.nodes, core.groups
-excused = core.excused
+excuse, excused, lacks_quorum = core.excuse, core.excused, core.lacks_quorum
 math.random = nil
 
 local function call_all(list, ...)

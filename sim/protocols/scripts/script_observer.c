@@ -33,8 +33,9 @@ typedef struct Observer {
     NodeId node; /* of the last fact */
     uint64_t fact_count;
     NodeSet damaged; /* their disks have lost data */
-    bool excused;
-    char *error; /* its first error, and the traceback */
+    bool excused;    /* damaged disks have cost the quorum */
+    bool has_excuse; /* tell_excuse() was called */
+    char *error;     /* its first error, and the traceback */
 } Observer;
 
 /* The functions of `core` in observer.lua. */
@@ -112,20 +113,58 @@ tell(lua_State *lua)
     return 0;
 }
 
-static int
-excused(lua_State *lua)
+/* Only the first reason counts. */
+static void
+tell_excuse(Observer *self, const char *reason)
 {
-    Observer *self = sandbox_owner(lua);
+    g_autoptr(GString) line = g_string_new(CHECKS_EXCUSED);
+
+    if (!self->has_excuse) {
+        self->has_excuse = true;
+        trace_words_text(line, reason, strlen(reason));
+        g_string_replace(line, ";", ",", 0); /* a ';' would end the line */
+        checks_tell_idle(self->checks, line->str);
+    }
+}
+
+static int
+excuse(lua_State *lua)
+{
+    tell_excuse(sandbox_owner(lua), luaL_checkstring(lua, 1));
+    return 0;
+}
+
+/* Returns true if every quorum needs a node that is down. If @among is not
+ * NULL, only its nodes count as down. */
+static bool
+needs_down(const Observer *self, const NodeSet *among)
+{
     const ClusterView *view = checks_cluster(self->checks);
     uint8_t able[NODE_SET_MAX + 1] = {0};
 
     for (NodeId id = 1; id <= MIN(view->node_count, NODE_SET_MAX); id++) {
-        able[id] = view->nodes[id].up || !node_set_has(&self->damaged, id);
+        able[id] =
+            view->nodes[id].up || (among != NULL && !node_set_has(among, id));
     }
-    if (!self->excused && core_quorum_lack(view, able) != NULL) {
+    return core_quorum_lack(view, able) != NULL;
+}
+
+static int
+lacks_quorum(lua_State *lua)
+{
+    lua_pushboolean(lua, needs_down(sandbox_owner(lua), NULL));
+    return 1;
+}
+
+static int
+excused(lua_State *lua)
+{
+    Observer *self = sandbox_owner(lua);
+
+    if (!self->excused && needs_down(self, &self->damaged)) {
         self->excused = true;
-        checks_tell_idle(self->checks, "excused: every quorum needs a node "
-                                       "that is down with a damaged disk");
+        tell_excuse(
+            self, "every quorum needs a node that is down with a damaged disk");
     }
     lua_pushboolean(lua, self->excused);
     return 1;
@@ -148,10 +187,16 @@ set_ids(lua_State *lua, const char *name, NodeId first, unsigned count)
 static int
 load(lua_State *lua)
 {
-    static const luaL_Reg core[] = {{"watch", watch},       {"now", now},
-                                    {"duration", duration}, {"metric", metric},
-                                    {"tell", tell},         {"place", place},
-                                    {"excused", excused},   {NULL, NULL}};
+    static const luaL_Reg core[] = {{"watch", watch},
+                                    {"now", now},
+                                    {"duration", duration},
+                                    {"metric", metric},
+                                    {"tell", tell},
+                                    {"place", place},
+                                    {"lacks_quorum", lacks_quorum},
+                                    {"excuse", excuse},
+                                    {"excused", excused},
+                                    {NULL, NULL}};
     const Observer *self = sandbox_owner(lua);
     const Expect *expect = checks_expect(self->checks);
 

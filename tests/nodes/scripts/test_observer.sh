@@ -53,6 +53,9 @@ observe 1 "t.yaml:8: attempt to call a nil value \(global 'fault'\)" 'fault{}'
 observe 1 't.yaml:8: endless loop' 'while true do end'
 observe 2 'in vain for the fact sad' 'on("sad", error)'
 says '0 facts seen; the run had node.start, .*said'
+observe 0 'excused: late, again' 'on("said", function(said) excuse(said.n == 1 and "late; again" or "second") end)'
+expect 0 "$seedbed" sweep t.yaml --repeat 2 --no-out
+says 'excused +2 of 2 runs, such as seed 1: observer: late, again$'
 observe 2 'asks for no fact' 'invariant("true", function() return true end)'
 
 echo '    x = = 1' >>t.yaml

@@ -131,6 +131,11 @@ for fault in 0:disk-wipe 1:reset; do
         --set "faults.timed=[{at: 2 s, kind: ${fault#*:}, nodes: n1}, {at: 3 s, kind: crash, nodes: n1}]" \
         --set 'expect={script: "latest(\"node.start\") at_end(\"excused\", excused)"}'
 done
+for node in 0:n1 1:n2; do
+    run "${node%:*}" --set duration=4s --set nodes.config.founders=1 \
+        --set "faults.timed=[{at: 3 s, kind: crash, nodes: ${node#*:}}]" \
+        --set 'expect={script: "latest(\"node.start\") at_end(\"no quorum\", lacks_quorum)"}'
+done
 # A node may lag if it is cut off from a working leader.
 run 0 --set 'faults.timed=[{at: 2 s, kind: partition, nodes: n1, to: n2}]'
 # The healing ends a sync that hangs, also that of a process that was killed.
