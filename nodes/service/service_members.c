@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "nodes/service/service_members.h"
 
+#include "nodes/bugs.h"
 #include "nodes/frame.h"
 #include "nodes/packed.h"
 #include "nodes/raft/raft_transfer.h"
@@ -154,7 +155,11 @@ service_members_decode(Slice bytes, ServiceAdminister *ask)
     if (!packed_next_is(&reader, PACKED_TAG(ADMINISTER, PACKED_BYTES))) {
         return false;
     }
-    reader = packed_reader(packed_get_bytes(&reader));
+    bytes = packed_get_bytes(&reader);
+    if (reader.bad && !BUG(RAFT_MEMBERS_CUT_REQUEST)) {
+        return false;
+    }
+    reader = packed_reader(bytes);
     ask->id = packed_next_u64(&reader, 1);
     verb = packed_next_u64(&reader, 2);
     nodes[0] = packed_next_u64(&reader, 3);

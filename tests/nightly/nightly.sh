@@ -36,7 +36,7 @@ set -eu
 
 seedbed=${SEEDBED:-seedbed}
 results=${RESULTS:-nightly}
-usual='raft-chaos raft-swarm raft-scrub raft-burst raft-narrow raft-gray
+usual='raft-chaos raft-swarm raft-scrub raft-burst raft-narrow raft-gray raft-bad-input
     swim-swarm members-swarm members-gray
     tasks-swarm tasks-gray
     broker-chaos broker-cluster broker-full broker-reload broker-rot broker-gray

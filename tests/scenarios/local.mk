@@ -62,6 +62,7 @@ dist_scenario_DATA += %D%/raft-backlog.yaml %D%/raft-burst.yaml
 dist_scenario_DATA += %D%/raft-slow-disks.yaml %D%/raft-slow-leader.yaml
 dist_scenario_DATA += %D%/raft-slow-links.yaml %D%/raft-inherited-backlog.yaml
 dist_scenario_DATA += %D%/raft-slow-quorum.yaml
+dist_scenario_DATA += %D%/raft-bad-input.yaml
 dist_scenario_DATA += %D%/raft-beaten.yaml %D%/raft-founders.yaml %D%/tasks-flapping.yaml
 dist_scenario_DATA += %D%/raft-broken-link.yaml
 dist_scenario_DATA += %D%/raft-chaos.yaml

@@ -195,6 +195,9 @@ useless(const DutyStep *step, const DutyLink *link)
     if (link_channel(link->id) != CHANNEL_RAFT) {
         return link->in.bad ? "a request is too long" : NULL;
     }
+    if (link_peer(link->id) > step->node_count) {
+        return "the other end is no node";
+    }
     if (!step->after.active || newest(step, link->id) != link) {
         return "it does not read it";
     }
