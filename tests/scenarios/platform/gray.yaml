@@ -22,6 +22,7 @@ nodes:
     snapshot_trailing: {choose: [0, 5, 20]}
     reads: {choose: [log, index]}
     follower_reads: {choose: ["on", "off"]}
+    idle_heartbeat: {choose: [0, 0, 0, 500 ms]}
 
 network:
   links: {choose: [delay 1ms 500us, delay 2ms 1ms loss 0.5%, delay 40ms 10ms loss 1%]}
