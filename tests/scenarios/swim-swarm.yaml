@@ -32,6 +32,7 @@ nodes:
     multicast: {choose: ["off", "off", "off", "on"]}
     exchange_interval: {choose: [2 s, 2 s, 5 s, 5 s, 30 s, 30 s], with: timers}  # 30 s is the default
     reconnect_interval: {choose: [2 s, 5 s, 2 s, 5 s, 30 s, 30 s], with: timers}
+    rejoin: {choose: ["on", "on", "on", "on", "on", "off"], with: final}
     acquainted: {choose: ["0", "2", "6"]}
     join_interval: {choose: ["0", "3 s"]}
     names: {choose: ["0", "0", "0", "6"]}
@@ -49,6 +50,10 @@ network:
 faults:
   start: "2 s"
   stop: "80 s"
+  # If death is final, the group may die out. So those runs start all nodes anew, with rejoin.
+  timed:
+    - {at: {choose: [1 h, 1 h, 1 h, 1 h, 1 h, 121 s], with: final}, kind: config, nodes: all, config: {rejoin: "on"}}
+    - {at: {choose: [1 h, 1 h, 1 h, 1 h, 1 h, 122 s], with: final}, kind: kill, nodes: all, for: "1 s"}
   random:
     - {kind: crash, every: "25 s", for: "0.1..40 s"}
     - {kind: stop, every: "40 s", for: "1..30 s"}

@@ -128,7 +128,11 @@ judge_updates(const SwimWatchStep *step, const SwimMessage *message)
             sent.state == known->state && sent.metadata == known->metadata;
 
         /* A multicast leaves before the rest of the step's news is read. */
-        SWIM_DEMAND(step, same || step->member->settings.multicast,
+        SWIM_DEMAND(step,
+                    same ||
+                        (step->member->settings.multicast &&
+                         swim_wire_is_live(
+                             &step->member->rows[step->member->name].known)),
                     "swim-gossip",
                     "said something about member %u that is not in its view",
                     sent.member);
@@ -251,6 +255,27 @@ judge_receiver(const SwimWatchStep *step, NodeId to, SwimKind kind)
         swim_watch_kinds[kind], to, trace_words_views[row->known.state]);
 }
 
+/* Judges a message of a member that leaves. */
+static void
+judge_farewell(const SwimWatchStep *step, const Effect *effect)
+{
+    NodeId to = link_peer(effect->send.link);
+    SwimUpdate room[SWIM_WIRE_UPDATES_MAX];
+    SwimMessage message;
+    bool good =
+        to <= step->node_count && effect->part_count == 1 &&
+        swim_wire_decode(effect->parts[0], step->node_count, &message, room) &&
+        message.kind == SWIM_GOSSIP && message.update_count == 1 &&
+        room[0].member == step->member->name;
+
+    SWIM_DEMAND(step, good, "swim-gossip",
+                "leaves, but sent node %u something else than its own row", to);
+    if (good) {
+        judge_updates(step, &message);
+        judge_receiver(step, to, SWIM_GOSSIP);
+    }
+}
+
 void
 swim_watch_farewell(const SwimWatchStep *step)
 {
@@ -260,12 +285,20 @@ swim_watch_farewell(const SwimWatchStep *step)
                                      ? step->node_count
                                      : swim_watch_transmissions(member));
 
-    for (unsigned i = 0; i < step->fx->count; i++) {
-        sent += step->fx->items[i].kind == EFFECT_SEND &&
-                step->fx->items[i].send.channel == CHANNEL_MEMBERSHIP;
-    }
     /* A member that hears of its own end does not announce it. */
-    SWIM_DEMAND(step, sent == due || step->heard.kind != 0, "swim-gossip",
+    if (step->heard.kind != 0) {
+        return;
+    }
+    for (unsigned i = 0; i < step->fx->count; i++) {
+        const Effect *effect = &step->fx->items[i];
+
+        if (effect->kind == EFFECT_SEND &&
+            effect->send.channel == CHANNEL_MEMBERSHIP) {
+            judge_farewell(step, effect);
+            sent++;
+        }
+    }
+    SWIM_DEMAND(step, sent == due, "swim-gossip",
                 "told %u members that it leaves, expected %u", sent, due);
 }
 
