@@ -55,7 +55,7 @@ roll() {
     done
     [ "$1" != tasks-swarm ] || timed="$timed{at: 30 s, kind: kill, nodes: all, for: 1 ms}"
     # The old broker cannot list its topics.
-    grep -v '^  - {program: lister' "$scenarios/$1.yaml" >"$1.yaml"
+    grep -v -e '^  - {program: lister' -e '# not for old nodes$' "$scenarios/$1.yaml" >"$1.yaml"
     "$seedbed" sweep "$1.yaml" --seeds "${SEEDS:-1..2000}" \
         --out "$out/$1-$way" --jobs "${JOBS:-$(nproc)}" --set "faults.timed=[$timed]" \
         --set "faults.programs=[./$2]" || failed="$failed $1-$way"

@@ -24,7 +24,8 @@ nodes:
     slots: {choose: ["1", "3", "10"]}
     tags-n1-n2: "ssd,zone=a"
     tags-n3: ssd
-    queue_max: {choose: ["5", "1000"]}
+    policy: {choose: [first-fit, first-fit, first-fit, fcfs, easy]}  # not for old nodes
+    queue_max: {choose: ["2", "5", "5", "1000", "1000"]}
     tasks_kept: {choose: ["2", "1000"]}
     task_lease: {choose: ["600 ms", "2 s"]}
     retry_backoff: {choose: ["100 ms", "1 s"]}
@@ -54,7 +55,7 @@ disk:
 
 clients:
   - program: cluster-tasks
-    think: "50..400 ms"
+    think: {choose: ["50..400 ms", "50..400 ms", "0.5..1.5 s"]}
     stop: "14 s"
     outstanding: {choose: [1, 3]}
     config:
@@ -63,6 +64,8 @@ clients:
       cpus: "4"
       memory: "6 GiB"
       gpus: {choose: ["0", "1"]}
+      nodes: {choose: ["1", "1", "3"]}  # not for old nodes
+      estimated: "50%"  # not for old nodes
       retries: {choose: ["0", "1", "3"]}
       start_timeout: {choose: ["0", "0", "2 s", "2 s", "150 ms"]}
       run_timeout: {choose: ["0", "1 s"]}
@@ -78,7 +81,11 @@ clients:
       noisy: "10%"
       dependent: "30%"
       unique: "15%"
-      recurring: {choose: ["0%", "4%"]}
+      recurring: {choose: ["0%", "0%", "4%", "4%", "20%"]}
+      calendar: "70%"  # not for old nodes
+      verbose: {choose: ["0%", "0%", "60%"]}  # not for old nodes
+      inspecting: "50%"  # not for old nodes
+      mistaken: "8%"
   - {program: cluster-operator, start: "6 s", stop: "8 s", think: "1 s", config: {drain: "2"}}
   - {program: cluster-operator, start: "10 s", think: "1 s", config: {resume: "2"}}
   - {program: cluster-operator, start: "4 s", stop: "15 s", think: {choose: ["400 ms", "10 s"]}}
@@ -101,6 +108,8 @@ faults:
     - {kind: clog, every: "6 s", nodes: one, for: "0.3..2 s"}
     - {kind: disk-slow, every: "6 s", nodes: all, amount: "20..100 ms", for: "1..2 s"}
     - {kind: clock-step, every: "5 s", nodes: leader, amount: "-5..5 s"}
+    # If most clocks go back, the cluster's time follows. Beyond 3 h, a cron repeats its last time.
+    - {kind: clock-step, every: "20 s", nodes: all, amount: {choose: ["-9..-8 s", "-9..-8 s", "-14401..-14400 s"]}}  # not for old nodes
     # This adds to nodes.clock.drift, and the sum must stay within drift_margin.
     - {kind: clock-drift, every: "8 s", nodes: one, amount: "-1000..-1 ppm", for: "1..3 s"}
     - {kind: slow, every: "10 s", nodes: one, amount: "1..5 ms", for: "0.5..2 s"}

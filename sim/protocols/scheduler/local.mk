@@ -5,7 +5,7 @@ libsim_a_SOURCES += %D%/task_checks_shadow.c %D%/task_checks_shadow.h %D%/task_c
 libsim_a_SOURCES += %D%/task_checks_model.c %D%/task_checks_model.h %D%/task_checks_submit.c
 libsim_a_SOURCES += %D%/task_checks_executor.c %D%/task_checks_output.c %D%/task_checks_process.c
 libsim_a_SOURCES += %D%/task_checks_results.c %D%/task_checks_answers.c %D%/task_checks_reasons.c
-libsim_a_SOURCES += %D%/task_checks_waits.c
+libsim_a_SOURCES += %D%/task_checks_waits.c %D%/task_checks_cron.c
 libsim_a_SOURCES += %D%/task_companion.c %D%/task_companion.h
 
 EXTRA_DIST += %D%/README.md

@@ -150,6 +150,20 @@ is_new(Ledger *ledger, const AuditCommand *command, const TaskRequest *request)
                              g_bytes_new(key, sizeof(key))));
 }
 
+/* Judges the cron that the last command has made or fired, if there is one. */
+static void
+judge_cron(Ledger *ledger, NodeId leader)
+{
+    const TaskEvent *event = &ledger->model->event;
+    const LedgerTask *task = ledger_model_task(
+        ledger->model,
+        event->kind == TASK_EVENT_FIRED ? event->recurring : event->task);
+
+    if (task != NULL && task->state == TASK_RECURRING) {
+        ledger_cron_judge(ledger, task, leader);
+    }
+}
+
 static void
 on_command(void *data, ServiceNumber service, const AuditCommand *command,
            Slice bytes, Slice event)
@@ -191,7 +205,9 @@ on_command(void *data, ServiceNumber service, const AuditCommand *command,
                            command->wall);
         compare(ledger, command, request, event);
         ledger_executor_command(ledger, request, command->index);
+        ledger_answers_shorten(ledger);
         ledger_answers_expect(ledger, request, command->index);
+        judge_cron(ledger, command->leader);
     }
     ledger_leader_command(ledger->leader, command, request);
 }

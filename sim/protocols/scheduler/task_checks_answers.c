@@ -42,7 +42,8 @@ typedef struct Expected {
     uint64_t request_id;
     TaskVerb verb;
     GArray *rows;
-    bool of_node;     /* Listing.more may be about the processes of a node */
+    bool redacts;
+    bool lingers;     /* Listing.more is due for a process of the asked node */
     uint64_t created; /* the task that a submission has made, or 0 */
     guint unique;     /* a hash of a submission's unique key */
 } Expected;
@@ -61,6 +62,7 @@ typedef struct Output {
 struct LedgerAnswers {
     GHashTable *expected; /* Expected by index, until the answer arrives */
     GHashTable *outputs;  /* Output by LedgerTask */
+    GQueue long_outputs; /* LedgerTask: ended and not shortened, oldest first */
 };
 
 static uint64_t
@@ -82,11 +84,22 @@ hash_texts(char *const *texts, size_t count, uint64_t hash)
     return hash;
 }
 
+/* If @redacts, hashes the environment without its values. */
 static uint64_t
-hash_command(const TaskSpec *spec)
+hash_command(const TaskSpec *spec, bool redacts)
 {
-    return hash_texts(spec->command, spec->n_command,
-                      hash_texts(spec->environment, spec->n_environment, 0));
+    uint64_t hash = 0;
+
+    for (size_t i = 0; i < spec->n_environment; i++) {
+        char *text = spec->environment[i];
+        g_autofree char *hidden =
+            redacts ? g_strdup_printf("%.*s=(hidden)", (int)strcspn(text, "="),
+                                      text)
+                    : NULL;
+
+        hash = hash_texts(redacts ? &hidden : &text, 1, hash);
+    }
+    return hash_texts(spec->command, spec->n_command, hash);
 }
 
 /* @part is a LedgerAttempt or a TaskAttempt. */
@@ -96,6 +109,44 @@ hash_command(const TaskSpec *spec)
                             (uint64_t)(part)->exit, (part)->late != 0},        \
                7, 0)
 
+static void
+trim(const Ledger *ledger, const LedgerTask *task)
+{
+    Output *output = g_hash_table_lookup(ledger->answers->outputs, task);
+    bool is_long = task->spec->long_output && !task->shortened;
+
+    while (output != NULL &&
+           output->size > ledger->model->rules->output_max *
+                              (is_long ? TASK_OUTPUT_FACTOR : 1)) {
+        g_autofree Line *oldest = g_queue_pop_head(&output->lines);
+
+        output->size -= oldest->size;
+    }
+}
+
+void
+ledger_answers_shorten(Ledger *ledger)
+{
+    const LedgerModel *model = ledger->model;
+    GQueue *all = &ledger->answers->long_outputs;
+    LedgerTask *task = model->tasks->pdata[model->event.task];
+
+    if (model->event.kind == TASK_EVENT_ENDED && task->spec->long_output) {
+        g_queue_push_tail(all, task);
+    }
+    while (all->length > model->rules->tasks_kept / TASK_OUTPUT_FACTOR + 1) {
+        task = g_queue_pop_head(all);
+        task->shortened = true;
+        trim(ledger, task);
+    }
+    for (GList *at = all->head, *next; at != NULL; at = next) {
+        next = at->next;
+        if (((const LedgerTask *)at->data)->forgotten) {
+            g_queue_delete_link(all, at);
+        }
+    }
+}
+
 void
 ledger_answers_output(Ledger *ledger, const LedgerRun *run,
                       const TaskRequest *request)
@@ -103,8 +154,7 @@ ledger_answers_output(Ledger *ledger, const LedgerRun *run,
     const LedgerAttempt *part = run->attempt;
     Output *output = g_hash_table_lookup(ledger->answers->outputs, part->task);
 
-    if (part->number != part->task->last->number ||
-        part->task->spec->long_output) {
+    if (part->number != part->task->last->number) {
         return;
     }
     if (output == NULL) {
@@ -122,11 +172,7 @@ ledger_answers_output(Ledger *ledger, const LedgerRun *run,
             output->size += line.size;
         }
     }
-    while (output->size > ledger->model->rules->output_max) {
-        g_autofree Line *oldest = g_queue_pop_head(&output->lines);
-
-        output->size -= oldest->size;
-    }
+    trim(ledger, part->task);
 }
 
 static void
@@ -137,7 +183,7 @@ expect_task(const Ledger *ledger, Expected *expected, const LedgerTask *task)
             ? g_hash_table_lookup(ledger->answers->outputs, task)
             : NULL;
     Row row = {{task->id, task->state, task->failures, task->recurring,
-                task->result, hash_command(task->spec)}};
+                task->result, hash_command(task->spec, expected->redacts)}};
 
     row.fields[REASON] = ledger_reason(ledger->model, task);
     for (const LedgerAttempt *last = task->last;
@@ -157,6 +203,30 @@ expect_task(const Ledger *ledger, Expected *expected, const LedgerTask *task)
     g_array_append_val(expected->rows, row);
 }
 
+/* Returns true if the process of a cancelled part may still run on @node. */
+static bool
+lingers(const LedgerModel *model, NodeId node)
+{
+    for (unsigned i = 1; node != 0 && i < model->attempts->len; i++) {
+        const LedgerAttempt *part = model->attempts->pdata[i];
+        bool found =
+            part->node == node && !part->task->forgotten &&
+            part->number + TASK_ATTEMPTS_KEPT > part->task->last->number &&
+            part->cause == TASK_CAUSE_CANCELLED && !part->reported &&
+            model->wall < part->ended + model->rules->kill_after + SIM_S;
+
+        /* A process starts only when all parts are ready. */
+        for (part = model->attempts->pdata[part->token - part->rank];
+             found && part != NULL; part = part->next) {
+            found = part->life != 0;
+        }
+        if (found) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void
 ledger_answers_expect(Ledger *ledger, const TaskRequest *request,
                       uint64_t index)
@@ -165,14 +235,16 @@ ledger_answers_expect(Ledger *ledger, const TaskRequest *request,
     const LedgerTask *task = ledger_model_task(model, request->task);
     Expected *expected;
 
-    if ((request->verb > TASK_GET && request->verb != TASK_SUBMIT) ||
-        request->redact) {
+    if (request->verb > TASK_GET && request->verb != TASK_SUBMIT) {
         return;
     }
     expected = g_new(Expected, 1);
-    *expected = (Expected){index, request->id, request->verb,
+    *expected = (Expected){index,
+                           request->id,
+                           request->verb,
                            g_array_new(FALSE, FALSE, sizeof(Row)),
-                           .of_node = request->node != 0};
+                           .redacts = request->redact,
+                           .lingers = lingers(model, request->node)};
     if (request->verb == TASK_SUBMIT) {
         expected->unique = g_str_hash(request->spec->unique);
         expected->created =
@@ -214,17 +286,18 @@ has_times(const Task *task)
 }
 
 static Row
-read_row(const Task *task, bool with_output)
+read_row(const Task *task)
 {
     Row row = {
-        .fields = {task->id, task->state, task->failures, task->recurring,
-                   task->result,
-                   hash_command(task->spec), [TIMES] = !has_times(task)}};
+        .fields = {
+            task->id, task->state, task->failures, task->recurring,
+            task->result,
+            hash_command(task->spec, false), [TIMES] = !has_times(task)}};
 
     for (size_t i = 0; i < task->n_attempts; i++) {
         row.fields[ATTEMPTS] += HASH_PART(task->attempts[i]);
     }
-    for (size_t i = 0; with_output && i < task->n_output; i++) {
+    for (size_t i = 0; i < task->n_output; i++) {
         const TaskLine *line = task->output[i];
         uint64_t hash = hash_line(line, line->attempt, line->rank);
 
@@ -251,19 +324,24 @@ judge(Ledger *ledger, NodeId node, const Expected *expected,
                        " is malformed or has a wrong status (%s)",
                        verb, reply->index,
                        service_wire_statuses[reply->status]);
-    } else if (count > due ||
-               (count == due && listing != NULL && listing->more &&
-                !expected->of_node && reply->value.size < PAGE_MIN) ||
-               (count < due && !(count > 0 && listing->more))) {
+    } else if (count > due || (count < due && !(count > 0 && listing->more))) {
         ledger_violate(ledger, "task-answer", node,
                        "the answer to \"%s\" at index %" PRIu64
                        " has %zu tasks, expected %u",
                        verb, reply->index, count, due);
+    } else if (count == due && listing != NULL &&
+               (listing->more
+                    ? !expected->lingers && reply->value.size < PAGE_MIN
+                    : expected->lingers)) {
+        ledger_violate(ledger, "task-answer", node,
+                       "the answer to \"%s\" at index %" PRIu64
+                       " is wrong about whether more will come",
+                       verb, reply->index);
     }
     for (size_t i = 0; i < MIN(count, due); i++) {
         const Row *row = &g_array_index(expected->rows, Row, i);
         const LedgerTask *task = ledger->model->tasks->pdata[row->fields[ID]];
-        Row found = read_row(listing->tasks[i], !task->spec->long_output);
+        Row found = read_row(listing->tasks[i]);
 
         found.fields[REASON] = ledger_reason_read(listing->tasks[i]->why);
         for (unsigned field = 0; field < FIELDS; field++) {
@@ -343,7 +421,7 @@ free_output(void *output)
 LedgerAnswers *
 ledger_answers_new(void)
 {
-    LedgerAnswers *answers = g_new(LedgerAnswers, 1);
+    LedgerAnswers *answers = g_new0(LedgerAnswers, 1);
 
     answers->expected =
         g_hash_table_new_full(g_int64_hash, g_int64_equal, NULL, free_expected);
@@ -356,5 +434,6 @@ ledger_answers_free(LedgerAnswers *answers)
 {
     g_hash_table_unref(answers->expected);
     g_hash_table_unref(answers->outputs);
+    g_queue_clear(&answers->long_outputs);
     g_free(answers);
 }

@@ -192,6 +192,7 @@ static void
 end_part(LedgerModel *model, LedgerAttempt *part, TaskCause cause)
 {
     part->cause = cause;
+    part->ended = model->wall;
     g_queue_remove(&model->workers[part->node].attempts, part);
     g_ptr_array_add(model->changed, part);
 }

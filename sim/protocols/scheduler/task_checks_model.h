@@ -28,6 +28,7 @@ typedef struct LedgerAttempt {
     const struct LedgerAttempt *previous; /* of its task, or NULL */
     struct LedgerAttempt *next; /* the part with the next rank, or NULL */
     SimTime started, renewed;
+    SimTime ended; /* wall */
     SimTime stamp; /* the executor's clock */
 } LedgerAttempt;
 
@@ -39,6 +40,7 @@ struct LedgerTask {
     unsigned failures, parents_left;
     uint64_t backlog; /* of a cron: its tasks that are waiting or queued */
     bool recurs, blocked, forgotten;
+    bool shortened; /* it has lost the room of Spec.long_output */
     SimTime lease, backoff, not_before, ready, queued, began;
     SimTime fire;         /* wall */
     LedgerAttempt *parts; /* the rank 0 of its last attempt, or NULL */

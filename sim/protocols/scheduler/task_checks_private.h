@@ -163,6 +163,8 @@ void ledger_answers_free(LedgerAnswers *answers);
 /* Keeps the lines of @request that come after LedgerRun.logged. */
 void ledger_answers_output(Ledger *ledger, const LedgerRun *run,
                            const TaskRequest *request);
+/* Shortens the long outputs that the last command has made too many. */
+void ledger_answers_shorten(Ledger *ledger);
 /* If the committed @request is a submit, list or get, works out its answer. */
 void ledger_answers_expect(Ledger *ledger, const TaskRequest *request,
                            uint64_t index);
@@ -178,6 +180,9 @@ typedef enum LedgerReason {
 
 LedgerReason ledger_reason(const LedgerModel *model, const LedgerTask *task);
 LedgerReason ledger_reason_read(const char *text);
+
+/* task_checks_cron.c: judges the next time of the recurring @task. */
+void ledger_cron_judge(Ledger *ledger, const LedgerTask *task, NodeId leader);
 
 /* task_checks_waits.c: for CheckFamily.waiting. */
 void ledger_waits_each(const void *family, CheckWaitEach each, void *data);
