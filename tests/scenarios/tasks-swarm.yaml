@@ -26,7 +26,7 @@ nodes:
     tags-n3: ssd
     policy: {choose: [first-fit, first-fit, first-fit, fcfs, easy]}  # not for old nodes
     queue_max: {choose: ["2", "5", "5", "1000", "1000"]}
-    tasks_kept: {choose: ["2", "1000"]}
+    tasks_kept: {choose: ["2", "7", "1000"]}
     task_lease: {choose: ["600 ms", "2 s"]}
     retry_backoff: {choose: ["100 ms", "1 s"]}
     kill_after: {choose: ["0", "500 ms", "500 ms", "6 s"]}
@@ -78,7 +78,7 @@ clients:
       constrained: "40%"
       delayed: "15%"
       dated: "10%"
-      noisy: "10%"
+      noisy: {choose: ["10%", "10%", "40%"]}
       dependent: "30%"
       unique: "15%"
       recurring: {choose: ["0%", "0%", "4%", "4%", "20%"]}
