@@ -26,6 +26,7 @@ nodes:
     topic.jobs.routing: queue
     topic.jobs.max_message_size: "590 B"
     topic.news.live.durable: "no"
+    topic.temp.live.durable: "no"
 
 network:
   links: {choose: [&lan "delay 1ms 500us loss 0.5% duplicate 1% reorder 2%", *lan, *lan, *lan,
@@ -55,7 +56,7 @@ clients:
     program: consumer
     config: {topics: jobs, acks: {choose: [single, cumulative, shuffled]}, prefetch: {choose: ["2", "16"]},
              processing: "0..4 ms", nack: "5%", nack_delay: {choose: ["0 ms", "0..100 ms", "0..500 ms"]},
-             poison: "3%", on_poison: {choose: [nack, reject, crash]}, downtime: "5..50 ms",
+             poison: "3%", on_poison: {choose: [nack, reject, crash]}, downtime: "5..50 ms", touch: {choose: ["0%", "30%"]},
              crash_every: "3 s", vanish_every: "4 s", leave_every: "3 s",
              # In the second range, acknowledgements race with ack_timeout.
              stall_every: "2 s", stall: {choose: ["50..400 ms", "145..200 ms"]},
@@ -71,6 +72,18 @@ clients:
     config: {topics: "news.>", acks: {choose: [single, cumulative, shuffled]}, prefetch: 16,
              processing: "0..4 ms", nack: "3%", nack_delay: "0..300 ms", backoff: "100 ms"}
   - {program: lister, stop: "5 s", config: {downtime: "0.1..1 s", backoff: "100 ms"}}
+  # The topics temp.* are purged and deleted, and so is the group visitors.
+  - {program: producer, rate: "20/s", stop: "5 s", config: {topics: "temp.a temp.b temp.live", batch: 2, backoff: "100 ms"}}
+  - program: consumer
+    config: {topics: "temp.*", group: {choose: [keepers, keepers, ""]}, from: oldest, prefetch: 4, processing: "0..30 ms",
+             nack: "5%", stall_every: "1 s", stall: "50..400 ms", calm: "4 s", backoff: "100 ms"}
+  - program: consumer
+    config: {topics: {choose: [temp.a, "temp.*"]}, group: visitors, leave_every: "300 ms", downtime: "0.1..1.5 s",
+             calm: "4 s", backoff: "100 ms"}
+  - program: admin
+    stop: {choose: ["2 s", "4 s"]}
+    config: {purge: "temp.a temp.live", delete: "temp.a temp.b temp.live", group: visitors,
+             delete_group_from: "temp.a temp.*", downtime: "10..500 ms", backoff: "100 ms"}
 
 faults:
   stop: "4 s"

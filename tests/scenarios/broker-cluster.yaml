@@ -12,6 +12,7 @@ nodes:
   config:
     snapshot_threshold: {choose: ["20", "100"]}
     snapshot_trailing: {choose: ["0", "16"]}
+    snapshot_chunk: {choose: ["1 KiB", "4 KiB", "1 MiB"]}
     segment_size: "16 KiB"
     # With buggify, a leader lasts about four of these, and clients must find it in that time.
     election_timeout: {lan: "150..300 ms", wan: "400..800 ms"}
@@ -28,6 +29,7 @@ nodes:
     dedup_window: {choose: ["500 ms", "10 min", "10 min"]}
     topic.jobs.routing: queue
     topic.news.live.durable: "no"
+    topic.temp.live.durable: "no"
 
 network:
   links: "delay 1ms 500us loss 0.5% duplicate 1% reorder 2%"
@@ -62,7 +64,7 @@ clients:
     timeout: *timeout
     config: {topics: jobs, acks: {choose: [single, cumulative, shuffled]}, prefetch: {choose: ["2", "16"]},
              processing: "0..4 ms", nack: "5%", nack_delay: {choose: ["0 ms", "0..100 ms", "0..800 ms"]},
-             poison: "3%", on_poison: {choose: [nack, reject, crash]}, downtime: "5..50 ms",
+             poison: "3%", on_poison: {choose: [nack, reject, crash]}, downtime: "5..50 ms", touch: {choose: ["0%", "30%"]},
              crash_every: "3 s", vanish_every: "4 s", leave_every: "3 s",
              # In the second range, acknowledgements race with ack_timeout.
              stall_every: "2 s", stall: {choose: ["50..400 ms", "145..200 ms"]},
@@ -80,6 +82,21 @@ clients:
     config: {topics: "news.>", acks: {choose: [single, cumulative, shuffled]}, prefetch: 16,
              processing: "0..4 ms", nack: "3%", nack_delay: "0..300 ms", backoff: "100 ms"}
   - {program: lister, stop: "5 s", timeout: *timeout, config: {downtime: "0.1..1 s", backoff: "100 ms"}}
+  # The topics temp.* are purged and deleted, and so is the group visitors.
+  - {program: producer, rate: "20/s", stop: "5 s", timeout: *timeout, config: {topics: "temp.a temp.b temp.live", batch: 2, backoff: "100 ms"}}
+  - program: consumer
+    timeout: *timeout
+    config: {topics: "temp.*", group: {choose: [keepers, keepers, ""]}, from: oldest, prefetch: 4, processing: "0..30 ms",
+             nack: "5%", stall_every: "1 s", stall: "50..400 ms", calm: "4 s", backoff: "100 ms"}
+  - program: consumer
+    timeout: *timeout
+    config: {topics: {choose: [temp.a, "temp.*"]}, group: visitors, leave_every: "300 ms", downtime: "0.1..1.5 s",
+             calm: "4 s", backoff: "100 ms"}
+  - program: admin
+    stop: {choose: ["2 s", "4 s"]}
+    timeout: *timeout
+    config: {purge: "temp.a temp.live", delete: "temp.a temp.b temp.live", group: visitors,
+             delete_group_from: "temp.a temp.*", downtime: "10..500 ms", backoff: "100 ms"}
 
 faults:
   start: "50 ms"

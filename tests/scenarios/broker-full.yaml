@@ -1,9 +1,10 @@
 # Four small topics, one for each value of when_full. Consumers stall, so the topics
 # fill up. Only drop_oldest and a slow private group may lose messages, and their
 # consumers have to be told how many. Most seeds keep the topics in memory.
+# Late in the run, new topics replace idle ones, because max_topics is reached.
 
 title: Full topics and slow consumers
-duration: {lan: "8 s", wan: "30 s"}
+duration: {lan: "15 s", wan: "30 s"}
 
 nodes:
   count: 1
@@ -20,6 +21,8 @@ nodes:
     retention_size: {choose: ["0 B", "1 MiB"]}
     slow_consumer_timeout: "100 ms"
     ack_timeout: {choose: ["200 ms", "30 s"]}
+    max_topics: "7"
+    topic.reply.*.durable: "no"
     topic.block.when_full: block
     topic.reject.when_full: reject
     topic.drop.when_full: drop_oldest
@@ -47,6 +50,9 @@ clients:
   - program: consumer
     config: {topics: "block reject drop spill", group: workers, acks: {choose: [none, cumulative, shuffled]},
              stall_every: "1 s", stall: "100..600 ms", crash_every: "2 s", calm: "3 s", backoff: "100 ms"}
+  - {program: producer, rate: "4/s", stop: "2 s", config: {topics: "reply.a reply.b reply.c", backoff: "100 ms"}}
+  - {program: producer, rate: "5/s", start: "10..13 s", config: {topics: "reply.d reply.e reply.f reply.g", messages: 8}}
+  - {program: consumer, config: {topics: "reply.*", acks: {choose: [none, single]}, backoff: "100 ms"}}
   - {program: lister, stop: "5 s", config: {downtime: "0.1..1 s", backoff: "100 ms"}}
 
 faults:

@@ -14,6 +14,7 @@ nodes:
     snapshot_threshold: {choose: [30, 150, 150, 8192]}
     snapshot_spacing: {choose: [0, 64 MiB]}
     snapshot_trailing: {choose: [0, 5, 100]}
+    snapshot_chunk: {choose: [4 KiB, 1 MiB]}
     durable: "yes"
     topic.jobs.routing: queue
     topic.news.live.durable: "no"

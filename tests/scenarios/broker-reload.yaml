@@ -31,6 +31,14 @@ clients:
     rate: "30/s"
     stop: "4 s"
     config: {topics: jobs, level: received, batch: 2, crash_every: "4 s", backoff: "100 ms"}
+  # The type selects the topic. A topic in memory refuses the level synced.
+  - program: producer
+    rate: "15/s"
+    stop: "4 s"
+    config: {types: "1 20 40 100", batch: 2, level: {choose: [received, synced]}, backoff: "100 ms"}
+  - program: consumer
+    start: "0..1 s"
+    config: {topics: "market_data signals execution system", from: {choose: [oldest, time]}, backoff: "100 ms"}
   - count: 2
     program: consumer
     config: {topics: jobs, group: workers, processing: "0..20 ms", nack: "20%", poison: "3%",

@@ -271,8 +271,10 @@ run_process(Traffic *traffic)
     serve_client(traffic);
     note_readiness(traffic);
     if (client->state == PUBSUB_ENDED) {
-        traffic_end(traffic, client->status == BROKER_OK ? TRAFFIC_LEFT
-                                                         : TRAFFIC_REFUSED);
+        bool left =
+            client->status == BROKER_OK || traffic->role->ignores_refusals;
+
+        traffic_end(traffic, left ? TRAFFIC_LEFT : TRAFFIC_REFUSED);
         return SIM_NEVER;
     }
     due = MIN(due, pubsub_deadline(client, true));

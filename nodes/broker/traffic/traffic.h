@@ -84,6 +84,7 @@ typedef struct TrafficRole {
     Pubsub *(*begin)(Traffic *traffic, const PubsubSettings *settings);
     /* Does the application's work. Returns when there is more, or SIM_NEVER. */
     SimTime (*work)(Traffic *traffic);
+    bool ignores_refusals; /* a refusal ends only the current process */
 } TrafficRole;
 
 /* A producer or consumer is a struct that begins with this one. */

@@ -14,7 +14,7 @@ typedef struct Consumer {
     char expect[TRAFFIC_TEXT_MAX + 1];
     ConfigChoice from, acks, on_poison;
     uint64_t offset, ago, messages, prefetch, ack_batch, nack, poison,
-        stall_every, processing_exponential;
+        stall_every, processing_exponential, touch;
     QuantityRange processing, nack_delay, stall;
 
     uint64_t taken;
@@ -127,6 +127,9 @@ take(Consumer *consumer)
                   message.producer, message.sequence, message.offset,
                   message.deliveries,
                   hash_bytes(message.data.data, message.data.size, 0));
+    if (traffic_chance(traffic, consumer->touch)) {
+        settle(consumer, message.id, BROKER_TOUCH);
+    }
     consumer->taken++;
     consumer->current = message.id;
     consumer->poisoned =
@@ -258,6 +261,9 @@ list_keys(Consumer *to, ConfigKey *keys)
          "share of deliveries that get a negative acknowledgement"},
         {"nack_delay", CONFIG_RANGE, &to->nack_delay, 0, TRAFFIC_TIME_MAX,
          "the delay that it asks for then"},
+        {"touch", CONFIG_FRACTION, &to->touch, 0, TRAFFIC_ALWAYS,
+         "share of deliveries whose ack_timeout it restarts when it begins to "
+         "process them"},
         {"poison", CONFIG_FRACTION, &to->poison, 0, TRAFFIC_ALWAYS,
          "share of messages that fail each time, at each consumer"},
         {"on_poison", CONFIG_CHOICE, &to->on_poison, 0, 0,
@@ -331,6 +337,8 @@ check_settings(Consumer *consumer, char *error, size_t error_size)
         wrong = "ago: needs `from: time`";
     } else if (consumer->nack > 0 && consumer->acks.chosen == ACKS_NONE) {
         wrong = "nack: cannot be combined with `acks: none`";
+    } else if (consumer->touch > 0 && consumer->acks.chosen == ACKS_NONE) {
+        wrong = "touch: cannot be combined with `acks: none`";
     }
     g_strlcpy(error, wrong ?: "", error_size);
     return wrong == NULL && check_expect(consumer, error, error_size) &&
@@ -353,7 +361,7 @@ destroy(void *node)
 static void *
 make(const NodeSetup *setup, char *error, size_t error_size)
 {
-    static const TrafficRole role = {begin, work};
+    static const TrafficRole role = {.begin = begin, .work = work};
     Consumer *consumer = g_new(Consumer, 1);
     ConfigKey keys[TRAFFIC_CONSUMER_KEYS];
 

@@ -5,7 +5,7 @@
 
 #include "nodes/broker/traffic/traffic.h"
 
-#define TRAFFIC_CONSUMER_KEYS 18u
+#define TRAFFIC_CONSUMER_KEYS 19u
 
 extern const NodeProgram traffic_consumer_program;
 

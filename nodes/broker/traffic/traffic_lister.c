@@ -58,7 +58,7 @@ check_settings(Lister *lister, char *error, size_t error_size)
 static void *
 make(const NodeSetup *setup, char *error, size_t error_size)
 {
-    static const TrafficRole role = {begin, work};
+    static const TrafficRole role = {.begin = begin, .work = work};
     Lister *lister = g_new0(Lister, 1);
     ConfigKey key = {"pattern", CONFIG_TEXT,         lister->pattern,
                      0,         TOPIC_NAME_SIZE - 1, NULL};

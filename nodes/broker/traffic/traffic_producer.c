@@ -361,7 +361,7 @@ destroy(void *node)
 static void *
 make(const NodeSetup *setup, char *error, size_t error_size)
 {
-    static const TrafficRole role = {begin, work};
+    static const TrafficRole role = {.begin = begin, .work = work};
     Producer *producer = g_new(Producer, 1);
     ConfigKey keys[TRAFFIC_PRODUCER_KEYS];
 

@@ -159,7 +159,7 @@ free_connections(void *self)
 static int
 add_connection(lua_State *lua, unsigned number, const Connection *settings)
 {
-    static const TrafficRole role = {begin, work};
+    static const TrafficRole role = {.begin = begin, .work = work};
     Module *module = lua_touserdata(lua, lua_upvalueindex(1));
     SimTime timeout = script_client_of(lua)->timeout;
     NodeSetup setup = *runtime_setup(lua);

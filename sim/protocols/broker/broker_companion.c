@@ -3,6 +3,7 @@
 #include "sim/protocols/broker/broker_companion.h"
 
 #include "nodes/broker/settings/broker_settings.h"
+#include "nodes/broker/traffic/traffic_admin.h"
 #include "nodes/broker/traffic/traffic_consumer.h"
 #include "nodes/broker/traffic/traffic_lister.h"
 #include "nodes/broker/traffic/traffic_producer.h"
@@ -21,10 +22,25 @@ static const CompanionClient clients[] = {{.name = "producer",
                                            .program = &traffic_lister_program,
                                            .needs = "broker",
                                            .own_loop = true},
+                                          {.name = "admin",
+                                           .program = &traffic_admin_program,
+                                           .needs = "broker",
+                                           .own_loop = true},
                                           {0}};
 
 static const ScenarioManualSettings node_settings = {
     .count = BROKER_KEYS + BROKER_TOPIC_KEYS, .keys = broker_settings_keys};
+
+static const ScenarioManualSettings admin_settings = {
+    .program = "admin",
+    .about = "More keys of clients[].config; the client also has those of the "
+             "broker's clients. After each downtime, it draws one name from "
+             "purge, delete and delete_group_from, and makes that request. "
+             "From then on, offsets and order are not judged in the topics of "
+             "the request, so give it topics of its own.",
+    .count = TRAFFIC_ADMIN_KEYS,
+    .keys = traffic_admin_keys,
+    .next = &node_settings};
 
 static const ScenarioManualSettings consumer_settings = {
     .program = "consumer",
@@ -32,7 +48,7 @@ static const ScenarioManualSettings consumer_settings = {
              "at a time. It leaves at clients[].stop, and has no rate.",
     .count = TRAFFIC_CONSUMER_KEYS,
     .keys = traffic_consumer_keys,
-    .next = &node_settings};
+    .next = &admin_settings};
 
 static const ScenarioManualSettings producer_settings = {
     .program = "producer",

@@ -3,6 +3,7 @@ libsim_a_SOURCES += %D%/broker_companion.c %D%/broker_companion.h
 libsim_a_SOURCES += %D%/consumer_expect.c %D%/consumer_expect.h
 libsim_a_SOURCES += %D%/message_checks.c %D%/message_checks.h %D%/message_checks_private.h
 libsim_a_SOURCES += %D%/message_checks_client.c
+libsim_a_SOURCES += %D%/message_checks_delete.c
 libsim_a_SOURCES += %D%/message_checks_delivery.c
 libsim_a_SOURCES += %D%/message_checks_disk.c
 libsim_a_SOURCES += %D%/message_checks_drain.c %D%/message_checks_waits.c

@@ -110,6 +110,7 @@ begin(Tracker *tracker)
     tracker->settings = g_ptr_array_new_with_free_func(free_settings);
     tracker->tenures = g_ptr_array_new_with_free_func(free_tenure);
     tracker->links = g_ptr_array_new_with_free_func(tracker_link_free);
+    tracker->deleters = g_ptr_array_new();
     tracker->logs = g_ptr_array_new_with_free_func(tracker_log_free);
     tracker->topics =
         g_tree_new_full(compare_text_keys, NULL, NULL, tracker_topic_free);
@@ -135,6 +136,7 @@ destroy(void *shared)
         g_ptr_array_unref(tracker->settings);
         g_ptr_array_unref(tracker->tenures);
         g_ptr_array_unref(tracker->links);
+        g_ptr_array_unref(tracker->deleters);
         g_ptr_array_unref(tracker->logs);
         g_hash_table_unref(tracker->producers);
         g_tree_unref(tracker->topics);
@@ -276,7 +278,7 @@ on_fact(void *family, const Fact *fact)
     }
     node = &tracker->nodes[fact->node];
     node->halted |= fact->kind == FACT_HALT;
-    tracker_link_end_process(node);
+    tracker_link_end_process(tracker, node);
     if (node->tenure != NULL &&
         (fact->kind == FACT_LOST ||
          (fact->kind == FACT_CRASH && fact->value == FACT_CRASH_POWER))) {

@@ -369,6 +369,8 @@ tracker_client_input(Tracker *tracker, NodeId id)
            broker_packet_read(bytes, &packet)) {
         if (packet.kind == BROKER_DELIVER) {
             client->last_tag += packet.count;
+        } else if (packet.kind == BROKER_DELETED && client->link != NULL) {
+            tracker_delete_heard(tracker, client->link);
         } else if (packet.kind == BROKER_EXPIRED) {
             give_back(client, client->base + client->expired_tag + 1,
                       client->base + packet.tag);

@@ -6,6 +6,7 @@
 typedef struct Settle {
     BrokerAction action;
     SimTime due;
+    SimTime at;        /* when it came, on the broker's clock */
     unsigned count;    /* tags that the consumer held */
     unsigned places[]; /* in TrackedLink.tags */
 } Settle;
@@ -241,6 +242,20 @@ tracker_delivery_abandon(TrackedLink *link)
 }
 
 void
+tracker_delivery_forget(const Tracker *tracker, TrackedLink *link,
+                        const TrackedTopic *topic)
+{
+    for (unsigned place = link->first_open; place < link->tags->len; place++) {
+        TrackedTag *tag = tag_at(link, place);
+
+        if (tag->open && tag->message->topic == topic) {
+            tag->open = false;
+            link->settled = tracker->input->now;
+        }
+    }
+}
+
+void
 tracker_delivery_expired(Tracker *tracker, TrackedLink *link, uint64_t last)
 {
     bool guilty = link->expired == 0;
@@ -319,6 +334,7 @@ tracker_delivery_settle(Tracker *tracker, TrackedLink *link,
     Settle *settle =
         g_malloc0(sizeof *settle + (end - first) * sizeof(unsigned));
 
+    settle->at = tracker->input->now;
     settle->action = (BrokerAction)packet->action;
     settle->due = packet->delay > 0 ? tracker_wall(tracker) + packet->delay : 0;
     for (uint64_t place = first; place < end; place++) {
@@ -369,12 +385,13 @@ tracker_delivery_settled(Tracker *tracker, TrackedLink *link,
             packet->tag, packet->count, settle != NULL ? settle->count : 0);
         return;
     }
-    for (uint64_t i = 0; i < settle->count && settle->action != BROKER_TOUCH;
-         i++) {
-        const TrackedTag *tag = tag_at(link, settle->places[i]);
+    for (uint64_t i = 0; i < settle->count; i++) {
+        TrackedTag *tag = tag_at(link, settle->places[i]);
         TrackedMark *mark = mark_of(link, tag);
 
-        if (mark != NULL) {
+        if (settle->action == BROKER_TOUCH) {
+            tag->at = settle->at;
+        } else if (mark != NULL) {
             make_durable(settle, tag, mark);
         }
     }

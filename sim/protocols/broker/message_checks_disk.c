@@ -155,9 +155,9 @@ judge_end(Tracker *tracker, const File *file, const TrackedTopic *topic,
     const TrackedLog *log =
         tenure != NULL ? g_hash_table_lookup(tenure->logs, topic) : NULL;
 
-    if (log != NULL && log == topic->durable && !tracker->flipped &&
-        entry->record.kind == TOPIC_BATCH && entry->end < log->visible &&
-        entry->record.offset >= log->visible &&
+    if (log != NULL && log == topic->durable && !log->cut &&
+        !tracker->flipped && entry->record.kind == TOPIC_BATCH &&
+        entry->end < log->visible && entry->record.offset >= log->visible &&
         !awaits_sync(file, log->visible)) {
         tracker_violate(tracker, "damage-contained",
                         (TrackedPlace){topic, .offset = entry->end},

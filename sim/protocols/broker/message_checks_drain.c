@@ -148,6 +148,8 @@ check_message(Drain *drain, NodeId member, const TrackedGroup *group,
 }
 
 static void check_cut(Drain *drain, NodeId member, const TrackedGroup *group);
+static void check_administered(Drain *drain, NodeId member,
+                               const TrackedTopic *topic);
 
 /* @group is NULL if @member should have one in @topic, but has none. */
 static void
@@ -156,6 +158,10 @@ check_group(Drain *drain, NodeId member, const TrackedGroup *group,
 {
     bool all_due = true;
 
+    if (topic->administered) {
+        check_administered(drain, member, topic);
+        return;
+    }
     if (group != NULL && group->owner != NULL &&
         tracker_client(drain->tracker, member)->began > drain->cutoff) {
         return;
@@ -207,7 +213,8 @@ static void
 check_kept(Drain *drain, const TrackedLog *log)
 {
     const TrackedTopic *topic = log->topic;
-    bool unread = log->groups->len == 0 && !topic->fans_out && !topic->dead;
+    bool unread = log->groups->len == 0 && !topic->fans_out && !topic->dead &&
+                  !topic->administered;
 
     for (unsigned i = 0; i < log->groups->len; i++) {
         const TrackedGroup *group = log->groups->pdata[i];
@@ -374,6 +381,40 @@ check_cut(Drain *drain, NodeId member, const TrackedGroup *group)
     }
 }
 
+/* The named group of @member has to take each message that came after the last PURGE or DROP, and after the group was there for good. */
+static void
+check_administered(Drain *drain, NodeId member, const TrackedTopic *topic)
+{
+    Tracker *tracker = drain->tracker;
+    const TrackedClient *client = tracker_client(tracker, member);
+    g_autoptr(GArray) members = NULL;
+    TrackedGroup group = {0};
+    SimTime since;
+
+    if (member == 0 || client->link->group[0] == '\0' ||
+        client->link->prefetch == 0 || topic->drops) {
+        return;
+    }
+    g_strlcpy(group.name, client->link->group, sizeof group.name);
+    members = members_of(tracker, topic, &group);
+    since = tracker_delete_last(tracker, topic, group.name) == 0
+                ? client->first_ready
+                : client->ready_changed;
+    since = MAX(since, tracker_delete_last(tracker, topic, NULL));
+    for (unsigned i = 0; i < topic->messages->len; i++) {
+        const TrackedMessage *message = topic->messages->pdata[i];
+
+        if (message->arrived > since && is_owed(drain, message) &&
+            !message->doomed && !was_taken(tracker, members, message)) {
+            tracker_violate(
+                tracker, "drained",
+                (TrackedPlace){topic, TRACKED_NOWHERE, message, &group, member},
+                "the group has not taken the message, which came after the "
+                "last purge or deletion");
+        }
+    }
+}
+
 /* Returns true if a line of @settings says whether the topic @name is durable.
  * Dead letters are as durable as their source. */
 static bool
@@ -420,7 +461,7 @@ check_lost(Drain *drain, const TrackedTopic *topic, const TrackedGroup *group)
     const TrackedMessage *first = NULL;
     unsigned count = 0;
 
-    if (may_lose(tracker, topic)) {
+    if (may_lose(tracker, topic) || topic->administered) {
         return;
     }
     members = members_of(tracker, topic, group);

@@ -3,6 +3,9 @@
 #include "nodes/broker/topics/range_tree.h"
 #include "sim/protocols/broker/message_checks_private.h"
 
+/* A topic may end after 10 s without use. The broker's clock may be fast. */
+#define SPARE_AFTER (9900 * SIM_MS)
+
 void
 tracker_group_free(void *group)
 {
@@ -390,7 +393,18 @@ count_holes(const Tracker *tracker, const TrackedGroup *group)
     return count;
 }
 
-/* A topic may end only if the group is done with all its messages. */
+static void
+check_idle(Tracker *tracker, const TrackedLog *log)
+{
+    const TrackedMessage *last = tracker_log_message(log, log->visible - 1);
+
+    if (last != NULL && tracker->now - last->arrived < SPARE_AFTER) {
+        tracker_violate(tracker, "message-lost", tracker_at_message(last),
+                        "the topic ends less than 10 s after this message");
+    }
+}
+
+/* Unless a client deletes it, a topic may end only if it is idle and the group is done with all its messages. */
 void
 tracker_group_forget(Tracker *tracker, TrackedLink *link,
                      const BrokerPacket *packet)
@@ -401,8 +415,12 @@ tracker_group_forget(Tracker *tracker, TrackedLink *link,
     if (tracker_group_is_served(group, link) && group->log->tenure != NULL) {
         tracker_group_advance(tracker, link, group,
                               MAX(group->floor, group->log->visible));
+        check_idle(tracker, group->log);
         group->log->ended = true;
         g_hash_table_remove(link->tenure->logs, topic);
+    }
+    if (topic->administered) {
+        tracker_delivery_forget(tracker, link, topic);
     }
     g_hash_table_remove(link->groups, topic);
     g_hash_table_remove(link->names, topic);
@@ -416,7 +434,9 @@ tracker_group_position(Tracker *tracker, TrackedLink *link,
     TrackedLog *log = tracker_log(tracker, link, packet);
     TrackedGroup *group = g_hash_table_lookup(link->groups, log->topic);
 
-    if (group == NULL && !tracker->stopped) {
+    if (log->topic->administered && tracker_group_wants(link, log->topic)) {
+        g_hash_table_insert(link->groups, log->topic, group);
+    } else if (group == NULL && !tracker->stopped) {
         group = join(tracker, link, log, packet);
     }
     tracker_client(tracker, link->client)->told += packet->count;

@@ -43,6 +43,16 @@ judge_refusal(const Tracker *tracker, const TrackedLink *link,
     return NULL;
 }
 
+/* To delete a topic that it cannot write, a broker dismisses the clients that wait for it. */
+static bool
+frees_topic(const Tracker *tracker, Slice reason)
+{
+    g_autofree char *text = g_strndup((const char *)reason.data, reason.size);
+
+    return tracker->deleters->len > 0 && tracker->sync_failed != 0 &&
+           g_str_has_prefix(text ?: "", "cannot write the topic ");
+}
+
 static const char *
 judge_packet(const Tracker *tracker, const TrackedLink *link,
              const BrokerPacket *packet)
@@ -75,7 +85,8 @@ judge_packet(const Tracker *tracker, const TrackedLink *link,
     case BROKER_BYE:
         return packet->status == BROKER_UNAVAILABLE &&
                        node->stop_by == SIM_NEVER &&
-                       now - link->received < link->timeout
+                       now - link->received < link->timeout &&
+                       !frees_topic(tracker, packet->body)
                    ? "the client is dismissed before connection_timeout"
                    : NULL;
     default:

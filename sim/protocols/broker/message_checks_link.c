@@ -34,11 +34,12 @@ open_link(Tracker *tracker, LinkId id)
 }
 
 static void
-close_link(TrackedNode *node, TrackedLink *link)
+close_link(const Tracker *tracker, TrackedNode *node, TrackedLink *link)
 {
     if (link != NULL) {
         tracker_delivery_abandon(link);
         link->closed = true;
+        link->closed_at = checks_now(tracker->checks);
         g_tree_remove(node->links, link);
     }
 }
@@ -58,14 +59,15 @@ tracker_link_free(void *item)
     g_array_unref(link->tags);
     g_queue_clear_full(&link->settles, g_free);
     g_free(link->list);
+    g_free(link->deletion);
     g_free(link);
 }
 
 void
-tracker_link_end_process(TrackedNode *node)
+tracker_link_end_process(const Tracker *tracker, TrackedNode *node)
 {
     while (g_tree_nnodes(node->links) > 0) {
-        close_link(node, ladder_first(node->links));
+        close_link(tracker, node, ladder_first(node->links));
     }
     if (node->tenure != NULL) {
         node->tenure->ended = true;
@@ -127,12 +129,16 @@ from_broker(Tracker *tracker, TrackedLink *link, const BrokerPacket *packet)
     case BROKER_LISTED:
         tracker_list_row(tracker, link, packet);
         break;
+    case BROKER_DELETED:
+        tracker_delete_answered(tracker, link, packet);
+        break;
     case BROKER_CONFIRM:
         link->tenure->unanswered -= packet->count;
         tracker_log_confirm(tracker, link, packet);
         break;
     case BROKER_SUBSCRIBED:
         link->subscribed = true;
+        link->subscribed_at = tracker->now;
         link->heard = tracker->input->now;
         break;
     case BROKER_POSITION:
@@ -193,6 +199,11 @@ from_client(Tracker *tracker, TrackedLink *link, const BrokerPacket *packet)
         break;
     case BROKER_LIST:
         tracker_list_asked(link, packet);
+        break;
+    case BROKER_DELETE:
+    case BROKER_PURGE:
+    case BROKER_DROP:
+        tracker_delete_asked(tracker, link, packet);
         break;
     case BROKER_CREDIT:
         link->unread -= MIN(link->unread, packet->size);
@@ -263,7 +274,7 @@ tracker_link_input(Tracker *tracker)
 
     if (input->kind == INPUT_LINK &&
         link_channel(input->link.link) == CHANNEL_BROKER) {
-        close_link(node, ladder_find(node->links, input->link.link));
+        close_link(tracker, node, ladder_find(node->links, input->link.link));
         if (input->link.state == LINK_UP) {
             open_link(tracker, input->link.link);
         }
@@ -281,7 +292,8 @@ tracker_link_effect(Tracker *tracker, const Effect *effect)
     TrackedLink *link;
 
     if (effect->kind == EFFECT_CLOSE) {
-        close_link(node, ladder_find(node->links, effect->stream.link));
+        close_link(tracker, node,
+                   ladder_find(node->links, effect->stream.link));
     } else if (effect->kind == EFFECT_SEND &&
                (link = ladder_find(node->links, effect->send.link)) != NULL) {
         for (unsigned i = 0; i < effect->part_count && !tracker->stopped; i++) {

@@ -31,7 +31,7 @@ known_log(const Tracker *tracker, const TrackedLink *link,
     const TrackedLog *log =
         g_hash_table_lookup(link->tenure->logs, topic) ?: topic->durable;
 
-    return log != NULL && log->visible > 0 && !tracker->flipped &&
+    return log != NULL && log->visible > 0 && !log->cut && !tracker->flipped &&
                    (log->tenure == NULL || tracker->now - log->used < SIM_S)
                ? log
                : NULL;
@@ -129,6 +129,7 @@ judge_row(Tracker *tracker, const TrackedLink *link, const TrackedTopic *topic,
 
     demand(tracker, at, "the number of consumers", row->deliveries,
            count_consumers(tracker, topic, name));
+    tracker_delete_listed(tracker, topic, name);
     if (log == NULL) {
         return;
     }

@@ -14,6 +14,7 @@ add_log(Tracker *tracker, TrackedTopic *topic, const Tenure *tenure)
 
     log->topic = topic;
     log->tenure = tenure;
+    log->cut = topic->administered;
     log->slots = g_array_new(false, true, sizeof(TrackedSlot));
     log->groups = g_ptr_array_new_with_free_func(tracker_group_free);
     g_ptr_array_add(tracker->logs, log);
@@ -405,6 +406,7 @@ tracker_log_deliver(Tracker *tracker, TrackedLink *link, TrackedLog *log,
             return;
         }
         check_content(tracker, at, log, packet, bytes);
+        tracker_delete_delivered(tracker, link, at);
         place(tracker, log, tag.offset, tag.message, pledge);
         strengthen(&tag.message->pledge, pledge, tag.message);
         tracker_slot(log, tag.offset)->delivered = true;

@@ -91,6 +91,10 @@ const CompanionCheck tracker_names[] = {
      "a list has each topic and named group once, with its offsets, consumers "
      "and backlog",
      "broker.proto"},
+    {"broker-delete",
+     "purged or deleted messages and groups do not come back, and a deletion "
+     "is refused if and only if a consumer is in its way",
+     "seedbed-broker(7), TOPICS"},
     {"broker-limits",
      "the broker keeps its time-outs and windows, and refuses or dismisses no "
      "client within its limits",

@@ -45,7 +45,9 @@ typedef struct TrackedTopic {
         slow_timeout;
     uint64_t ack_timeout_max;
     bool drops, rejects, fans_out, queues;
-    bool spilled; /* if that fails, it retains no acknowledged messages */
+    bool spilled;      /* if that fails, it retains no acknowledged messages */
+    bool administered; /* a DELETE, PURGE or DROP has named it */
+    SimTime emptied;   /* when the last confirmed PURGE or DROP came, or 0 */
 } TrackedTopic;
 
 /* In a topic with dead letters, it exists once it may become one. */
@@ -88,7 +90,8 @@ struct TrackedLog {
     GPtrArray *groups;
     bool damaged;
     bool ended; /* the broker has removed the idle topic */
-    bool cut;   /* damage looked like an unfinished write; offsets may repeat */
+    /* Offsets may repeat: damage looked like an unfinished write, or the topic is `administered`. */
+    bool cut;
 };
 
 /* One offset, for one group. */
@@ -137,7 +140,7 @@ typedef struct TrackedTag {
     TrackedGroup *group; /* NULL if the group is not judged on this link */
     TrackedMessage *message;
     uint64_t offset;
-    SimTime at; /* on the broker's clock */
+    SimTime at; /* when it was sent or touched, on the broker's clock */
     uint32_t deliveries;
     bool open; /* no SETTLE or EXPIRED has named it */
 } TrackedTag;
@@ -154,6 +157,14 @@ typedef struct TrackedList {
         group[TOPIC_NAME_SIZE];
 } TrackedList;
 
+/* A DELETE, PURGE or DROP. */
+typedef struct TrackedDeletion {
+    BrokerKind kind;
+    char pattern[TOPIC_NAME_SIZE], group[TOPIC_NAME_SIZE];
+    bool binds; /* the current leader has confirmed the request */
+    bool done;  /* the client has received that confirmation */
+} TrackedDeletion;
+
 /* A connection, as the broker's end sees it. */
 struct TrackedLink {
     LinkId id;
@@ -161,8 +172,10 @@ struct TrackedLink {
     Frame in, out;
     Tenure *tenure; /* NULL before WELCOME */
     bool closed, subscribed;
-    SimTime asked; /* when SUBSCRIBE came */
-    uint64_t seen; /* the tag of the client's BYE, or UINT64_MAX */
+    SimTime closed_at, subscribed_at;
+    TrackedDeletion *deletion; /* or NULL */
+    SimTime asked;             /* when SUBSCRIBE or the deletion came */
+    uint64_t seen;             /* the tag of the client's BYE, or UINT64_MAX */
     uint64_t instance, attempt, producer;
     SimTime timeout, heard; /* on the broker's clock */
     char **patterns;        /* NULL before SUBSCRIBE */
@@ -234,6 +247,7 @@ typedef struct Tracker {
     SimTime setback; /* the sum of all steps back of the brokers' wall clocks */
     SimTime wall_min, wall_max;
     GPtrArray *settings, *tenures, *links, *logs;
+    GPtrArray *deleters;   /* each TrackedLink that has a deletion */
     GTree *topics;         /* by name */
     GHashTable *producers; /* for each id, its messages by sequence - 1 */
     TrackedDisk *disk;
@@ -386,11 +400,14 @@ void tracker_delivery_expired(Tracker *tracker, TrackedLink *link,
 /* A lower max_deliveries also applies to the messages that @link holds. */
 void tracker_delivery_reload(Tracker *tracker, const TrackedLink *link);
 void tracker_delivery_abandon(TrackedLink *link);
+/* @topic has ended, so @link holds none of its messages any more. */
+void tracker_delivery_forget(const Tracker *tracker, TrackedLink *link,
+                             const TrackedTopic *topic);
 
 /* message_checks_link.c */
 void tracker_link_input(Tracker *tracker);
 void tracker_link_effect(Tracker *tracker, const Effect *effect);
-void tracker_link_end_process(TrackedNode *node);
+void tracker_link_end_process(const Tracker *tracker, TrackedNode *node);
 void tracker_link_free(void *link);
 
 /* message_checks_client.c */
@@ -412,6 +429,23 @@ void tracker_client_clear(void *client);
 void tracker_list_asked(TrackedLink *link, const BrokerPacket *packet);
 void tracker_list_row(Tracker *tracker, TrackedLink *link,
                       const BrokerPacket *row);
+
+/* message_checks_delete.c */
+/* Sets `administered` in a new @topic that a request has named. */
+void tracker_delete_mark(Tracker *tracker, TrackedTopic *topic);
+void tracker_delete_asked(Tracker *tracker, TrackedLink *link,
+                          const BrokerPacket *packet);
+void tracker_delete_answered(Tracker *tracker, TrackedLink *asker,
+                             const BrokerPacket *packet);
+/* The answer has reached the client. A crash may lose it after it was sent. */
+void tracker_delete_heard(Tracker *tracker, const TrackedLink *asker);
+void tracker_delete_delivered(Tracker *tracker, const TrackedLink *link,
+                              TrackedPlace at);
+void tracker_delete_listed(Tracker *tracker, const TrackedTopic *topic,
+                           const char *group);
+/* Returns the last time at which a request may have deleted @group, or emptied @topic if @group is NULL. Returns 0 if there was no such request. */
+SimTime tracker_delete_last(const Tracker *tracker, const TrackedTopic *topic,
+                            const char *group);
 
 /* message_checks_limits.c */
 void tracker_limits_sent(Tracker *tracker, TrackedLink *link,

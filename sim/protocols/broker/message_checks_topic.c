@@ -99,6 +99,7 @@ tracker_topic(Tracker *tracker, Slice name)
     topic->buffer_size = topic->buffer_bytes = UINT64_MAX;
     topic->retention_size = topic->retention_age = UINT64_MAX;
     topic->deliveries_min = UINT64_MAX;
+    tracker_delete_mark(tracker, topic);
     for (unsigned i = 0; i < tracker->settings->len; i++) {
         widen(tracker, topic, tracker->settings->pdata[i]);
     }
