@@ -276,6 +276,7 @@ struct Broker {
     GQueue unfed_clients;   /* broker_dispatch_feed() has to go on for them */
     GQueue leaving_clients; /* they are closed, but still in some groups */
     GQueue dropped_groups;  /* arrays of BrokerGroup that are yet to be freed */
+    uint64_t buggify;       /* NodeSetup.buggify */
     uint64_t request_work, topic_work; /* since the last timer */
     /* A thorough step wakes all restless topics, but only some quiet ones. */
     GQueue restless, quiet;

@@ -8,6 +8,8 @@
 #include "nodes/broker/broker_metrics.h"
 #include "nodes/broker/broker_pattern.h"
 #include "nodes/broker/broker_topic.h"
+#include "nodes/buggify.h"
+#include "nodes/buggify_sites.h"
 #include "nodes/member.h"
 #include "nodes/service/service.h"
 
@@ -175,6 +177,42 @@ go_on_stopping(Broker *broker)
     }
 }
 
+/* Returns true if @site, which has this @name in buggify.def, fires. */
+static bool
+buggify(Broker *broker, const Input *input, uint64_t site, const char *name)
+{
+    bool fires = buggify_fires(broker->buggify, name, &input->dice, 0);
+
+    if (fires) {
+        effects_probe(broker->turn.fx, PROBE_BUGGIFY, &site, 1,
+                      slice_of(NULL, 0));
+    }
+    return fires;
+}
+
+/* Uses up nearly all of BROKER_WORK_MAX, as thousands of topics would. */
+static void
+shorten_step(Broker *broker, const Input *input)
+{
+    uint64_t work = BROKER_WORK_MAX - input->dice.counter % 24;
+
+    broker->request_work = MAX(broker->request_work, work);
+    broker->topic_work = MAX(broker->topic_work, work);
+}
+
+static void
+continue_later(Broker *broker, const Input *input)
+{
+    bool slow = broker->cluster != NULL &&
+                broker_cluster_is_restoring(broker->cluster) &&
+                buggify(broker, input, BUGGIFY_BROKER_SLOW_RESTORE,
+                        "broker-slow-restore");
+
+    broker->continuing = true;
+    effects_timer(broker->turn.fx, CONTINUE_TIMER,
+                  input->now + (slow ? 20 * SIM_MS : 0));
+}
+
 static void
 step(void *node, const Input *input, Effects *fx)
 {
@@ -195,6 +233,10 @@ step(void *node, const Input *input, Effects *fx)
     if (broker->halted) {
         return;
     }
+    if (buggify(broker, input, BUGGIFY_BROKER_SHORT_STEP,
+                "broker-short-step")) {
+        shorten_step(broker, input);
+    }
     change_phase(broker);
     broker_work(broker);
     if ((broker->ready || broker->recovery.failed) &&
@@ -209,8 +251,7 @@ step(void *node, const Input *input, Effects *fx)
         broker_cluster_end(cluster);
     }
     if (!broker->continuing && !broker->halted && broker_is_behind(broker)) {
-        broker->continuing = true;
-        effects_timer(fx, CONTINUE_TIMER, input->now);
+        continue_later(broker, input);
     }
 }
 
@@ -297,6 +338,7 @@ make(const NodeSetup *setup, char *error, size_t error_size)
     broker->monitor = setup->monitor;
     broker->memory_budget = UINT64_MAX;
     broker->topics = g_tree_new((GCompareFunc)strcmp);
+    broker->buggify = setup->buggify;
     broker->clients = ladder_new();
     broker->patterns = topic_name_tree(broker_pattern_free);
     broker->instances = g_hash_table_new(hash_instance, same_instance);

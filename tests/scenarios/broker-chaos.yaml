@@ -106,6 +106,8 @@ faults:
     - {kind: config, every: "4 s", for: "100..700 ms",
        config: {cache_size: "256 B", log_segment_size: "1 KiB", retention_age: "100 ms", buffer_size: "8"}}
 
+buggify: {choose: [on, off]}
+
 expect:
   safety: true
   # Delayed messages can fill a buffer of 16, so a backlog may need 4 s to get in.

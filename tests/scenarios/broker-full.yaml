@@ -21,7 +21,7 @@ nodes:
     retention_size: {choose: ["0 B", "1 MiB"]}
     slow_consumer_timeout: "100 ms"
     ack_timeout: {choose: ["200 ms", "30 s"]}
-    max_topics: "7"
+    max_topics: {choose: ["7", "7", "8"]}
     topic.reply.*.durable: "no"
     topic.block.when_full: block
     topic.reject.when_full: reject

@@ -14,6 +14,10 @@ nodes:
     max_deliveries: "4"
     topic.jobs.routing: queue
     topic.news.live.durable: "no"
+    # A consumer would be refused for good if its topics could not be created.
+    topic.market_data.durable: "no"
+    topic.signals.durable: "yes"
+    topic.execution.durable: "yes"
 
 network:
   links: "delay 1ms 500us loss 0.5%"
@@ -35,10 +39,10 @@ clients:
   - program: producer
     rate: "15/s"
     stop: "4 s"
-    config: {types: "1 20 40 100", batch: 2, level: {choose: [received, synced]}, backoff: "100 ms"}
+    config: {types: "1 20 40 41 100", batch: 2, level: {choose: [received, synced]}, backoff: "100 ms"}
   - program: consumer
     start: "0..1 s"
-    config: {topics: "market_data signals execution system", from: {choose: [oldest, time]}, backoff: "100 ms"}
+    config: {topics: "market_data signals execution", from: {choose: [oldest, time]}, backoff: "100 ms"}
   - count: 2
     program: consumer
     config: {topics: jobs, group: workers, processing: "0..20 ms", nack: "20%", poison: "3%",
@@ -72,6 +76,8 @@ faults:
     - {kind: config, every: "4 s", for: "0.1..1 s", config: {buffer_size: 4, when_full: spill}}
     - {kind: config, every: "8 s", for: "0.1..1 s", config: {max_message_size: "10 B"}}
     - {kind: config, every: "8 s", for: "0.1..1 s", config: {validation: security}}
+
+buggify: {choose: [on, off]}
 
 expect:
   safety: true
