@@ -82,7 +82,8 @@ reload_lines(Broker *broker)
         }
         broker->reload.unfinished = broker->reload.patterns_left = true;
         broker->reload.last[0] = broker->reload.last_pattern[0] = '\0';
-        broker->reload.kept = broker->request_work = 0;
+        broker->reload.kept = 0;
+        broker->request_work = broker->work_base;
         values[1] += reload_topics(broker, kept);
         values[0] = broker->settings.changed;
     }
@@ -95,7 +96,7 @@ broker_reload(Broker *broker, const char *text)
 {
     broker_settings_clear(&broker->reload.fresh);
     broker_settings_begin(&broker->reload.fresh, &broker->settings, text);
-    broker->request_work = 0;
+    broker->request_work = broker->work_base;
     reload_lines(broker);
     if (broker->reload.fresh.unread != NULL) {
         effects_probe(broker->turn.fx, PROBE_CONFIG, NULL, 0, slice_of("", 0));
@@ -168,7 +169,7 @@ broker_is_behind(const Broker *broker)
 void
 broker_continue(Broker *broker)
 {
-    broker->request_work = broker->topic_work = 0;
+    broker->request_work = broker->topic_work = broker->work_base;
     broker_group_sweep(broker);
     broker_http_work(broker);
     if (broker->cluster != NULL) {
@@ -202,7 +203,7 @@ void
 broker_tick(Broker *broker)
 {
     broker->turn.thorough = true;
-    broker->request_work = broker->topic_work = 0;
+    broker->request_work = broker->topic_work = broker->work_base;
     broker->tick_at = broker->turn.now + TICK;
     journal_recovery_retry(&broker->recovery);
     if (broker->cluster != NULL) {

@@ -277,6 +277,8 @@ struct Broker {
     GQueue leaving_clients; /* they are closed, but still in some groups */
     GQueue dropped_groups;  /* arrays of BrokerGroup that are yet to be freed */
     uint64_t buggify;       /* NodeSetup.buggify */
+    uint64_t
+        work_base; /* where the counts of work restart; 0 without buggify */
     uint64_t request_work, topic_work; /* since the last timer */
     /* A thorough step wakes all restless topics, but only some quiet ones. */
     GQueue restless, quiet;

@@ -190,14 +190,16 @@ buggify(Broker *broker, const Input *input, uint64_t site, const char *name)
     return fires;
 }
 
-/* Uses up nearly all of BROKER_WORK_MAX, as thousands of topics would. */
+/* A short step has little of BROKER_WORK_MAX left, as with thousands of topics. */
 static void
-shorten_step(Broker *broker, const Input *input)
+choose_work(Broker *broker, const Input *input)
 {
-    uint64_t work = BROKER_WORK_MAX - input->dice.counter % 24;
-
-    broker->request_work = MAX(broker->request_work, work);
-    broker->topic_work = MAX(broker->topic_work, work);
+    broker->work_base =
+        buggify(broker, input, BUGGIFY_BROKER_SHORT_STEP, "broker-short-step")
+            ? BROKER_WORK_MAX - input->dice.counter % 24
+            : 0;
+    broker->request_work = MAX(broker->request_work, broker->work_base);
+    broker->topic_work = MAX(broker->topic_work, broker->work_base);
 }
 
 static void
@@ -224,6 +226,7 @@ step(void *node, const Input *input, Effects *fx)
     }
     turn_begin(&broker->turn, input, fx);
     broker->turn.thorough = broker->stopping;
+    choose_work(broker, input);
     if (cluster != NULL) {
         broker_cluster_begin(cluster, input);
     }
@@ -232,10 +235,6 @@ step(void *node, const Input *input, Effects *fx)
     }
     if (broker->halted) {
         return;
-    }
-    if (buggify(broker, input, BUGGIFY_BROKER_SHORT_STEP,
-                "broker-short-step")) {
-        shorten_step(broker, input);
     }
     change_phase(broker);
     broker_work(broker);

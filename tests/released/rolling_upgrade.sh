@@ -54,8 +54,8 @@ roll() {
         timed="$timed{$when, kind: upgrade, nodes: n$node, amount: 300 ms},"
     done
     [ "$1" != tasks-swarm ] || timed="$timed{at: 30 s, kind: kill, nodes: all, for: 1 ms}"
-    # The old broker cannot list its topics.
-    grep -v '^  - {program: lister' "$scenarios/$1.yaml" >"$1.yaml"
+    # The old broker cannot list or delete its topics.
+    sed -e '/^  - {program: lister/d' -e '/^  - {program: admin/,/}}$/d' "$scenarios/$1.yaml" >"$1.yaml"
     "$seedbed" sweep "$1.yaml" --seeds "${SEEDS:-1..2000}" \
         --out "$out/$1-$way" --jobs "${JOBS:-$(nproc)}" --set "faults.timed=[$timed]" \
         --set "faults.programs=[./$2]" || failed="$failed $1-$way"

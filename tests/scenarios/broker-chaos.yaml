@@ -80,10 +80,8 @@ clients:
   - program: consumer
     config: {topics: {choose: [temp.a, "temp.*"]}, group: visitors, leave_every: "300 ms", downtime: "0.1..1.5 s",
              calm: "4 s", backoff: "100 ms"}
-  - program: admin
-    stop: {choose: ["2 s", "4 s"]}
-    config: {purge: "temp.a temp.live", delete: "temp.a temp.b temp.live", group: visitors,
-             delete_group_from: "temp.a temp.*", downtime: "10..500 ms", backoff: "100 ms"}
+  - {program: admin, stop: {choose: ["2 s", "4 s"]}, config: {downtime: "10..500 ms", backoff: "100 ms",
+     purge: "temp.a temp.live", delete: "temp.a temp.b temp.live", delete_group_from: "temp.a temp.*", group: visitors}}
 
 faults:
   stop: "4 s"

@@ -92,11 +92,8 @@ clients:
     timeout: *timeout
     config: {topics: {choose: [temp.a, "temp.*"]}, group: visitors, leave_every: "300 ms", downtime: "0.1..1.5 s",
              calm: "4 s", backoff: "100 ms"}
-  - program: admin
-    stop: {choose: ["2 s", "4 s"]}
-    timeout: *timeout
-    config: {purge: "temp.a temp.live", delete: "temp.a temp.b temp.live", group: visitors,
-             delete_group_from: "temp.a temp.*", downtime: "10..500 ms", backoff: "100 ms"}
+  - {program: admin, stop: {choose: ["2 s", "4 s"]}, timeout: *timeout, config: {downtime: "10..500 ms", backoff: "100 ms",
+     purge: "temp.a temp.live", delete: "temp.a temp.b temp.live", delete_group_from: "temp.a temp.*", group: visitors}}
 
 faults:
   start: "50 ms"

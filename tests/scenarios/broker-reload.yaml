@@ -39,7 +39,7 @@ clients:
   - program: producer
     rate: "15/s"
     stop: "4 s"
-    config: {types: "1 20 40 41 100", batch: 2, level: {choose: [received, synced]}, backoff: "100 ms"}
+    config: {types: "1 20 40 41 100", level: {choose: [received, received, received, synced]}, backoff: "100 ms"}
   - program: consumer
     start: "0..1 s"
     config: {topics: "market_data signals execution", from: {choose: [oldest, time]}, backoff: "100 ms"}

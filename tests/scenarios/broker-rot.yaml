@@ -15,6 +15,7 @@ nodes:
     cache_size: {choose: ["0 B", "1 MiB"]}
     retention_size: {choose: ["16 KiB", "1 MiB"]}
     max_deliveries: "3"
+    dedup_window: {choose: ["500 ms", "10 min", "10 min"]}
 
 network:
   links: "delay 1ms 500us"
@@ -40,6 +41,10 @@ faults:
   start: "200 ms"
   stop: "4 s"
   beyond_budget: true
+  # For a while, records get times that are far in the future.
+  timed:
+    - {at: "0.3..1 s", kind: clock-step, nodes: n1, amount: {choose: ["2 min", "1 ms"], with: ahead}}
+    - {at: "1.5..2.5 s", kind: clock-step, nodes: n1, amount: {choose: ["-2 min", "-1 ms"], with: ahead}}
   random:
     - {kind: disk-bit-flip, every: "700 ms", file: broker-}
     - {kind: crash, every: "2 s", for: "10..100 ms"}
