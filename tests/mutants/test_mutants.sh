@@ -64,6 +64,7 @@ SCENARIOS=$scenarios/broker-chaos.yaml
 expect 0 make -s -o all mutants PROTOCOL=broker MUTANTS="$srcdir/tests/mutants/promises.txt"
 says ': broker-list[ :]'
 says ': broker-limits[ :]'
+says ': broker-delete[ :]'
 
 # Only a client that reads a task back misses its output.
 SCENARIOS=$scenarios/tasks-swarm.yaml
