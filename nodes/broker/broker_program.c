@@ -190,7 +190,8 @@ buggify(Broker *broker, const Input *input, uint64_t site, const char *name)
     return fires;
 }
 
-/* A short step has little of BROKER_WORK_MAX left, as with thousands of topics. */
+/* A short step has little of BROKER_WORK_MAX left, as with thousands of
+ * topics. */
 static void
 choose_work(Broker *broker, const Input *input)
 {

@@ -381,7 +381,8 @@ check_cut(Drain *drain, NodeId member, const TrackedGroup *group)
     }
 }
 
-/* The named group of @member has to take each message that came after the last PURGE or DROP, and after the group was there for good. */
+/* The named group of @member has to take each message that came after the last
+ * PURGE or DROP, and after the group was there for good. */
 static void
 check_administered(Drain *drain, NodeId member, const TrackedTopic *topic)
 {

@@ -404,7 +404,8 @@ check_idle(Tracker *tracker, const TrackedLog *log)
     }
 }
 
-/* Unless a client deletes it, a topic may end only if it is idle and the group is done with all its messages. */
+/* Unless a client deletes it, a topic may end only if it is idle and the group
+ * is done with all its messages. */
 void
 tracker_group_forget(Tracker *tracker, TrackedLink *link,
                      const BrokerPacket *packet)

@@ -43,7 +43,8 @@ judge_refusal(const Tracker *tracker, const TrackedLink *link,
     return NULL;
 }
 
-/* To delete a topic that it cannot write, a broker dismisses the clients that wait for it. */
+/* To delete a topic that it cannot write, a broker dismisses the clients that
+ * wait for it. */
 static bool
 frees_topic(const Tracker *tracker, Slice reason)
 {

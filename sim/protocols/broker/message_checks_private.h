@@ -90,7 +90,8 @@ struct TrackedLog {
     GPtrArray *groups;
     bool damaged;
     bool ended; /* the broker has removed the idle topic */
-    /* Offsets may repeat: damage looked like an unfinished write, or the topic is `administered`. */
+    /* Offsets may repeat: damage looked like an unfinished write, or the topic
+     * is `administered`. */
     bool cut;
 };
 
@@ -443,7 +444,8 @@ void tracker_delete_delivered(Tracker *tracker, const TrackedLink *link,
                               TrackedPlace at);
 void tracker_delete_listed(Tracker *tracker, const TrackedTopic *topic,
                            const char *group);
-/* Returns the last time at which a request may have deleted @group, or emptied @topic if @group is NULL. Returns 0 if there was no such request. */
+/* Returns the last time at which a request may have deleted @group, or emptied
+ * @topic if @group is NULL. Returns 0 if there was no such request. */
 SimTime tracker_delete_last(const Tracker *tracker, const TrackedTopic *topic,
                             const char *group);
 
