@@ -39,7 +39,7 @@ void world_holds_each(const World *world, SimTime now, WorldHoldEach each,
 /* Returns a hold of @kind with the faults in force that can cause it. */
 WorldHold world_holds_blame(const World *world, WorldHoldKind kind, NodeId host,
                             NodeId peer);
-/* Returns true if @id is outside of a healed core, and a fault still hits it. */
+/* Returns true if @id is outside a healed core, and a fault still hits it. */
 bool world_holds_outside(const World *world, NodeId id);
 /* Returns "fault 3 (slow n1: 43 ms)" for each fault of @hold, or "" if it has
  * none. The caller owns the text. */

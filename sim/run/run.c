@@ -74,7 +74,7 @@ is_silent(const RunOptions *options)
 }
 
 /* Only a run that has stalled can be tested for its cause. So entries that name
- * one accept nothing at first, and the run is repeated if one of them is right. */
+ * one accept nothing at first, and the run is repeated if one is right. */
 int
 run_scenario(const RunOptions *options, RunResult *result, GError **error)
 {

@@ -201,7 +201,8 @@ typedef struct RunDifference {
     SimTime after, by;
 } RunDifference;
 
-#define RUN_STALL_FAULTS 16u
+#define RUN_STALL_FAULTS   16u
+#define RUN_STALL_NO_FAULT "no fault" /* for RunStall.needs */
 
 /* What runs without some faults have shown about a stall (stall_trial.h). */
 typedef enum RunTrial {

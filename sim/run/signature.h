@@ -8,9 +8,9 @@
  * (command_crashes.h), it is the check and the name. A test also has its
  * message without values. Secrets are masked (mask.h).
  *
- * In a sweep, the kind of a stall is its signature and the cause that trials have
- * shown. A run that is changed may stall for another cause, so single runs
- * compare signatures. Older builds added a cause that they had guessed. */
+ * In a sweep, the kind of a stall is its signature and its tested cause. A run
+ * that is changed may stall for another cause, so single runs compare
+ * signatures. Older builds added a cause that they had guessed. */
 #ifndef SEEDBED_SIGNATURE_H
 #define SEEDBED_SIGNATURE_H
 

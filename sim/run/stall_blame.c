@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds the holds that cause a stall. With roles or a wait, it follows the stall
- * from those who wait to those whom they need. A fault counts only if
+/* Finds the holds that cause a stall. With roles or a wait, it follows the
+ * stall from those who wait to those whom they need. A fault counts only if
  * stall_trial.h has not shown it to be needless. */
 #include "sim/run/stall_private.h"
 

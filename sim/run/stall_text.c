@@ -326,7 +326,7 @@ name_needs(const Stall *stall, RunStall *result)
 
     if (result->trial == STALL_NO_FAULT &&
         (stall->fault_at != SIM_NEVER || stall->scenario->rate_count > 0)) {
-        g_strlcpy(result->needs, "no fault", sizeof result->needs);
+        g_strlcpy(result->needs, RUN_STALL_NO_FAULT, sizeof result->needs);
     } else if (result->trial == STALL_NEEDS) {
         g_strlcpy(result->needs, "a fault that is over", sizeof result->needs);
         result->needed_kinds = stall_blame_lasting(stall);

@@ -189,7 +189,7 @@ reproduce(Shrink *shrink, GError **error)
             shrink->folder, "it cannot be shrunk", error);
     }
     shrink->original = answer;
-    shrink->config.cause = *answer.cause ? shrink->original.cause : NULL;
+    shrink->config.cause = *answer.cause ? shrink->original.needs : NULL;
     shrink->duration = winner->scenario->duration;
     shrink->at_end = answer.failed_at >= winner->scenario->duration ||
                      shrink_expect_at_end(shrink->folder->check);

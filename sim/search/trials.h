@@ -38,6 +38,7 @@ typedef struct TrialAnswer {
     /* Only with TrialsConfig.cause: that of a stall, or "", and bit number % 64
      * for each fault that the stall is known to need. */
     char cause[sizeof(((RunStall *)NULL)->cause)];
+    char needs[sizeof(((RunStall *)NULL)->needs)];
     uint64_t needed_lines;
     DigestValue digest;
     bool complete;   /* false: the process crashed or was stopped */
@@ -48,8 +49,8 @@ typedef struct TrialsConfig {
     RunOptions run; /* for every trial, which adds scenario, plan and seed */
     const char *signature; /* of the original failure */
     bool loosely;          /* the same check is enough */
-    /* A stall is alike only with this cause. "": with any. NULL: stalls are
-     * not explained. */
+    /* A stall is alike only with this RunStall.needs. "": with any. NULL:
+     * stalls are not explained. */
     const char *cause;
     unsigned jobs;            /* 0: one for each core */
     uint64_t event_limit;     /* a run with more events is stopped */

@@ -23,10 +23,14 @@ trials_cause_judge(const TrialsConfig *config, const RunOptions *options,
          run_scenario(&again, result, NULL) == RUN_VIOLATED) &&
         !g_str_has_prefix(stall->cause, "unclear")) {
         g_strlcpy(answer->cause, stall->cause, sizeof answer->cause);
+        g_strlcpy(answer->needs,
+                  stall->trial == STALL_NO_FAULT ? RUN_STALL_NO_FAULT
+                                                 : stall->needs,
+                  sizeof answer->needs);
         for (unsigned i = 0; i < stall->needed_count; i++) {
             answer->needed_lines |= (uint64_t)1 << stall->needed[i] % 64;
         }
     }
     answer->alike =
-        !*config->cause || g_str_equal(answer->cause, config->cause);
+        !*config->cause || g_str_equal(answer->needs, config->cause);
 }

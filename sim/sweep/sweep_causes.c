@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Tests the cause of each kind of stall once, in its fastest run. The other runs
- * of the kind get that cause too, unless their plans lack a fault that it names.
- * Those are another kind, which is tested next. */
+/* Tests the cause of each kind of stall once, in its fastest run. The other
+ * runs of the kind get that cause too, unless their plans lack a fault that it
+ * names. Those are another kind, which is tested next. */
 #include <inttypes.h>
 
 #include "sim/sweep/database/results_private.h"

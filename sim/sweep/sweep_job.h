@@ -31,7 +31,7 @@ typedef struct SweepJob {
     unsigned count;
     /* If set, the job writes the capsule of units[0] to this path. */
     char *capsule;
-    /* If set, units[0] runs again to explain or keep this failure; "": a storm. */
+    /* If set, units[0] runs again for this failure; "": a storm. */
     char *signature;
     bool repeats;        /* its results replace outdated rows */
     bool without_faults; /* units[0] runs with an empty plan */

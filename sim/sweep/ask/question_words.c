@@ -314,7 +314,7 @@ say_change(GString *out, CriterionUnit unit, const QuestionChange *change)
     say_value(out, unit, change->after, change->at_least_after, change->before);
 }
 
-/* Returns true if the rejected @point has the share in the seeds that it ran. */
+/* Returns true if the rejected @point has the share in its seeds. */
 static bool
 is_unproven(const QuestionPoint *point)
 {

@@ -426,14 +426,14 @@ write_case(FILE *stream, const SweepSummary *summary, sqlite3_stmt *row)
     fputs("</testcase>\n", stream);
 }
 
-/* Returns the explanation for the case @row, which the caller owns. If it has
- * none, that of the fastest run of its kind stands for it. */
+/* Returns the explanation for the case @row, which the caller owns. That of the
+ * fastest run stands for its kind. Older builds explained each run. */
 static char *
 stall_of(const SweepSummary *summary, sqlite3_stmt *row)
 {
     const char *kind = results_column(row, CASE_SIGNATURE);
 
-    if (results_column(row, CASE_STALL)[0] != '\0') {
+    if (signature_guess(kind)[0] != '\0') {
         return g_strdup(results_column(row, CASE_STALL));
     }
     for (unsigned i = 0; i < summary->groups->len; i++) {

@@ -197,9 +197,9 @@ json after.clients=3
 # Each fault alone misses the bound, but only one has the cause of the original.
 expect 1 "$seedbed" run few.yaml --out two --set 'faults.timed=[
   {at: 500 ms, kind: pause, nodes: all}, {at: 600 ms, kind: crash, nodes: all}]'
-says ' is down'
+says '^  cause .* is paused'
 expect 0 "$seedbed" shrink two --jobs 1
-says '^  To make it fail: at [^;]* power loss [^;]* while n[123] leads \([1-6] of [3-6] other times also fail\); cause of the stall: .* is down'
+says '^  To make it fail: at [^;]* pause[^;]*\([1-6] of [3-6] other times also fail\); cause of the stall: .* is paused'
 
 nothing_left
 exit 0
