@@ -105,7 +105,8 @@ run_scenario(const RunOptions *options, RunResult *result, GError **error)
           !is_known_stall(options->known, result, result->stall.needs)))) {
         return status;
     }
-    again.known_cause = cause = g_strdup(result->stall.needs);
+    cause = g_strdup(result->stall.needs);
+    again.known_cause = cause;
     return run_once(&again, result, error);
 }
 

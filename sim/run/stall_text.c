@@ -230,9 +230,9 @@ put_idle(const StallWriter *writer, RunStall *result, const char *waits)
     bool elected = leaderless && stall->looks[stall->look_count - 1].leader;
 
     g_strlcpy(result->cause,
-              waits != NULL && (!leaderless || wait->node == 0) ? waits
-              : leaderless                                      ? "no leader"
-              : writer->lagging != 0                            ? "a node lags"
+              wait != NULL && (!leaderless || wait->node == 0) ? waits
+              : leaderless                                     ? "no leader"
+              : writer->lagging != 0                           ? "a node lags"
               : writer->refuser != 0 && !writer->entry
                   ? "a node refuses requests"
               : writer->entry != NULL

@@ -20,11 +20,10 @@
 #   OPTIONS        further options of `seedbed retest`
 set -eu
 
-# The seeds that tell how often the failure shows.
-sample=40
-# A commit is confirmed if so many seeds fail, and none with its parents. Chance
-# does that in about one of 30 cases.
-confirming=5
+# Each commit gets so many seeds that about twelve would fail if it were bad. The
+# result is confirmed if eight do, and none with its parent. Chance does that in
+# one of 250 cases.
+expected=12 confirming=8
 
 if [ $# -lt 3 ] || [ $# -gt 4 ] || [ -z "${BUILD_COMMAND:-}" ]; then
     sed -n '4,/^set /s/^# \{0,1\}//p' "$0" >&2
@@ -36,7 +35,8 @@ top=$(git -C "${PROJECT:-.}" rev-parse --show-toplevel) || exit 254
 good=$(git -C "$top" rev-parse --verify "$3^{commit}") || exit 254
 bad=$(git -C "$top" rev-parse --verify "${4:-HEAD}^{commit}") || exit 254
 original=$(realpath -e "$1") || exit 254
-deadline=$(($(date +%s) + ${BISECT:-600}))
+budget=${BISECT:-600}
+deadline=$(($(date +%s) + budget))
 work=$(mktemp -d)
 child=
 trap 'rm -rf "$work"' EXIT
@@ -103,6 +103,21 @@ judge() {
     esac
 }
 
+# PLAN: like judge, but also sets the number of `seeds` for each commit. A rare
+# failure is counted again with more seeds, as long as that is quick.
+measure() {
+    for sample in 40 200 1000; do
+        began=$(date +%s)
+        judge "$1" --repeat $sample --count
+        [ $verdict = bad ] || return 0
+        failed=$(member as_before)
+        [ "$failed" -lt $confirming ] && [ $((($(date +%s) - began) * 150)) -le "$budget" ] || break
+    done
+    # The plan's own seed was chosen because it fails.
+    seeds=$((expected * sample / (failed > 4 ? failed - 1 : 4)))
+    seeds=$((seeds > 20 ? seeds : 20))
+}
+
 cannot_run() {
     give_up "a clone of $(describe "$1") cannot run the plan:" \
         "$(member message | grep . || tail -n 1 "$work/log")"
@@ -142,13 +157,13 @@ fi
 # The plan that fails with most seeds comes first.
 build "$bad" || give_up "a clone of $(describe "$bad") does not build"
 for plan in $plans; do
-    judge "$plan" --repeat $sample --count
+    measure "$plan"
     [ $verdict != skip ] || cannot_run "$bad"
     case $(member program) in
     "$clone"/*) ;;
     "$top"/*) give_up "$2 names its program by an absolute path; make it relative" ;;
     esac
-    [ $verdict = good ] || echo "$(member as_before):$plan" >>"$work/rates"
+    [ $verdict = good ] || echo "$((1000 * failed / sample)):$seeds:$plan" >>"$work/rates"
 done
 passes="the plan passes in a clone of $(describe "$bad"); is everything committed and built?"
 [ -s "$work/rates" ] || give_up "$passes"
@@ -157,9 +172,8 @@ passes="the plan passes in a clone of $(describe "$bad"); is everything committe
 build "$good" || give_up "a clone of $(describe "$good") does not build"
 ranked=$(sort -srn "$work/rates")
 for rate in $ranked; do
-    # With so many seeds, a bad commit passes in one of a thousand cases.
-    plan=${rate#*:} seeds=$((7 * sample / ${rate%:*}))
-    seeds=$((seeds > 20 ? seeds : 20))
+    plan=${rate##*:} seeds=${rate#*:}
+    seeds=${seeds%:*}
     judge "$plan" --repeat "$seeds"
     [ $verdict != skip ] || cannot_run "$good"
     [ $verdict != good ] || break

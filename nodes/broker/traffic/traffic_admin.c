@@ -25,6 +25,7 @@ begin(Traffic *traffic, const PubsubSettings *settings)
 
     while (place >= g_strv_length(admin->names[kind])) {
         place -= g_strv_length(admin->names[kind++]);
+        g_assert(kind < G_N_ELEMENTS(kinds));
     }
     return pubsub_request_new(
         settings,

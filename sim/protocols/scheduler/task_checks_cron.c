@@ -164,6 +164,7 @@ offset_at(const Calendar *calendar, int64_t time, int64_t *since)
 static bool
 has(const Calendar *calendar, unsigned field, int64_t value)
 {
+    g_assert(value >= 0 && value < 64);
     return (calendar->values[field] >> value & 1) != 0;
 }
 

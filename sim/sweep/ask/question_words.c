@@ -784,6 +784,7 @@ say_costs(GString *out, const QuestionCase *one, bool harm)
         } else if (harm) {
             SAY(out, "harm remains with %s: ", one->best->label);
         } else {
+            g_assert(one->baseline != NULL);
             SAY(out, "against %s, %s is worse in ", one->baseline->label,
                 one->best->label);
         }
