@@ -109,9 +109,10 @@ measure() {
     for sample in 40 200 1000; do
         began=$(date +%s)
         judge "$1" --repeat $sample --count
-        [ $verdict = bad ] || return 0
+        [ "$verdict" = bad ] || return 0
         failed=$(member as_before)
-        [ "$failed" -lt $confirming ] && [ $((($(date +%s) - began) * 150)) -le "$budget" ] || break
+        [ "$failed" -lt $confirming ] || break
+        [ $((($(date +%s) - began) * 150)) -le "$budget" ] || break
     done
     # The plan's own seed was chosen because it fails.
     seeds=$((expected * sample / (failed > 4 ? failed - 1 : 4)))
@@ -158,12 +159,12 @@ fi
 build "$bad" || give_up "a clone of $(describe "$bad") does not build"
 for plan in $plans; do
     measure "$plan"
-    [ $verdict != skip ] || cannot_run "$bad"
+    [ "$verdict" != skip ] || cannot_run "$bad"
     case $(member program) in
     "$clone"/*) ;;
     "$top"/*) give_up "$2 names its program by an absolute path; make it relative" ;;
     esac
-    [ $verdict = good ] || echo "$((1000 * failed / sample)):$seeds:$plan" >>"$work/rates"
+    [ "$verdict" = good ] || echo "$((1000 * failed / sample)):$seeds:$plan" >>"$work/rates"
 done
 passes="the plan passes in a clone of $(describe "$bad"); is everything committed and built?"
 [ -s "$work/rates" ] || give_up "$passes"
@@ -175,8 +176,8 @@ for rate in $ranked; do
     plan=${rate##*:} seeds=${rate#*:}
     seeds=${seeds%:*}
     judge "$plan" --repeat "$seeds"
-    [ $verdict != skip ] || cannot_run "$good"
-    [ $verdict != good ] || break
+    [ "$verdict" != skip ] || cannot_run "$good"
+    [ "$verdict" != good ] || break
     [ "$plan" = shrunk ] || give_up "the bug is older than the last good night;" \
         "the plan also fails with the code of $(describe "$good")"
     echo "the shrunk plan also fails with the last good night's code, so it may show an older bug"
@@ -188,8 +189,8 @@ while [ "$(candidates | wc -l)" -gt 1 ]; do
     commit=$(git -C "$clone" rev-parse BISECT_HEAD)
     verdict=skip
     ! build "$commit" || judge "$plan" --repeat "$seeds"
-    [ $verdict != bad ] || bad=$commit
-    if ! git -C "$clone" bisect $verdict "$commit" >/dev/null; then
+    [ "$verdict" != bad ] || bad=$commit
+    if ! git -C "$clone" bisect "$verdict" "$commit" >/dev/null; then
         echo "the first bad commit is one of these; all but the last do not build, or cannot run the plan:"
         for commit in $(candidates); do
             echo "  $(describe "$commit")"
