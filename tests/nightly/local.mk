@@ -18,3 +18,15 @@ CLEANFILES += %D%/seedbed-nightly.service
 	  $(srcdir)/%D%/seedbed-nightly.service.in >$@
 
 EXTRA_DIST += %D%/README.md
+EXTRA_DIST += %D%/mistakes/raft-1.patch %D%/mistakes/raft-2.patch \
+	%D%/mistakes/raft-3.patch %D%/mistakes/raft-4.patch \
+	%D%/mistakes/raft-5.patch
+EXTRA_DIST += %D%/mistakes/membership-1.patch %D%/mistakes/membership-2.patch \
+	%D%/mistakes/membership-3.patch %D%/mistakes/membership-4.patch \
+	%D%/mistakes/membership-5.patch
+EXTRA_DIST += %D%/mistakes/scheduler-1.patch %D%/mistakes/scheduler-2.patch \
+	%D%/mistakes/scheduler-3.patch %D%/mistakes/scheduler-4.patch \
+	%D%/mistakes/scheduler-5.patch
+EXTRA_DIST += %D%/mistakes/broker-1.patch %D%/mistakes/broker-2.patch \
+	%D%/mistakes/broker-3.patch %D%/mistakes/broker-4.patch \
+	%D%/mistakes/broker-5.patch
