@@ -35,8 +35,13 @@ for seed in 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20 21 22 23 24; do
         --no-out --set buggify=on --set nodes.config.scrub_interval=2s
     cat "$folder/stdout" >>"$folder/all"
 done
+for seed in $(seq 24); do
+    expect 0 "$seedbed" run "$scenarios/broker-cluster.yaml" --seed "$seed" --json \
+        --no-out --set buggify=on --set 'nodes.config.snapshot_chunk=512 B'
+    cat "$folder/stdout" >>"$folder/brokers"
+done
 for site in $("$seedbed" list buggify | sed 1d | cut -d' ' -f1); do
-    grep -q "\"$site\" *: *[1-9]" "$folder/all" || fail "$site never fired"
+    grep -q "\"$site\" *: *[1-9]" "$folder/all" "$folder/brokers" || fail "$site never fired"
 done
 for fact in raft-leader-deposed raft-leader-uncommitted raft-split-vote \
     raft-leader-without-quorum raft-pre-vote-failed raft-vote-taken \
