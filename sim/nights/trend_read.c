@@ -8,6 +8,7 @@
 #include "nodes/platform/platform.h"
 #include "sim/nights/subfolders.h"
 #include "sim/nights/trend_private.h"
+#include "sim/run/stall_output.h"
 #include "sim/scenario/catalogue.h"
 #include "sim/scenario/scenario_source.h"
 #include "sim/sweep/database/results_points.h"
@@ -425,6 +426,18 @@ read_errors(const Reading *reading, GError **error)
     return results_end(reading->results, row, error);
 }
 
+/* Returns the explanation of @group, which the caller owns. Older builds stored
+ * its cause only in the kind. */
+static char *
+stall_of(const ResultsGroup *group)
+{
+    const char *guess = signature_guess(group->signature);
+
+    return guess[0] != '\0' ? g_strconcat(STALL_OUTPUT_CAUSE, guess, "\n",
+                                          group->stall, NULL)
+                            : g_strdup(group->stall);
+}
+
 /* @group is NULL for runs without a verdict. */
 static void
 add_kind(const Reading *reading, ResultsVerdict verdict, const char *signature,
@@ -443,7 +456,7 @@ add_kind(const Reading *reading, ResultsVerdict verdict, const char *signature,
         return; /* another sweep of this night has given the example */
     }
     cell->message = g_strdup(message);
-    cell->stall = group != NULL ? g_strdup(group->stall) : NULL;
+    cell->stall = group != NULL ? stall_of(group) : NULL;
     if (group != NULL && group->capsule_variant != 0) {
         cell->folder =
             g_build_filename(part->folder, "failures", group->slug, NULL);

@@ -64,7 +64,11 @@ for day in 1 2; do
     expect 1 "$seedbed" sweep raft.yaml --seed $day --repeat 1 --out missed/2026-01-0$day/raft
 done
 "$build/tests/sim/sweep/ask_sqlite" missed/2026-01-01/raft/results.sqlite \
-    "UPDATE runs SET signature = signature || '; cause of the stall: the leader is paused'"
+    "UPDATE runs SET signature = substr(signature, 1, instr(signature, '; tested') - 1) || '; cause of the stall: a guess'"
+mv missed/2026-01-02 later
+expect 0 "$seedbed" trend missed
+says '^      cause +a guess$'
+mv later missed/2026-01-02
 expect 0 "$seedbed" trend missed
 says ': 1 kind of failure is ongoing$'
 
