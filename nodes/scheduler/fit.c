@@ -50,29 +50,6 @@ fit_into(const TaskSpec *spec, const TaskResources *room)
 }
 
 bool
-fit_spread(TaskSpec *spec, const TaskHead *head)
-{
-    TaskSpec part = *spec;
-
-    for (uint32_t width = 1; width <= head->n_workers; width++) {
-        uint32_t count = 0;
-
-        part.nodes = width > 1 ? width : 0;
-        part.cpus = (spec->cpus + width - 1) / width;
-        part.memory = (spec->memory + width - 1) / width;
-        part.gpus = (spec->gpus + width - 1) / width;
-        for (size_t i = 0; i < head->n_workers && count < width; i++) {
-            count += fit_into(&part, head->workers[i]->capacity);
-        }
-        if (count == width) {
-            *spec = part;
-            return true;
-        }
-    }
-    return false;
-}
-
-bool
 fit_allows(const TaskSpec *spec, const TaskWorker *worker)
 {
     return tags_all(worker->tags, spec->require) &&

@@ -12,10 +12,6 @@ void fit_release(TaskResources *used, const TaskSpec *spec);
 TaskResources fit_free(const TaskWorker *worker, const TaskResources *used);
 /* Returns true if @room is enough for @spec. */
 bool fit_into(const TaskSpec *spec, const TaskResources *room);
-/* Divides the needs of @spec evenly among the fewest workers of @head that can
- * hold them when they are idle, and rounds up. Returns false if there are none.
- */
-bool fit_spread(TaskSpec *spec, const TaskHead *head);
 /* Returns true if the tags of @worker meet the constraints of @spec. */
 bool fit_allows(const TaskSpec *spec, const TaskWorker *worker);
 /* Returns the score of seedbed-cluster(1), in thousandths of a point. */

@@ -100,7 +100,8 @@ spec_of(const Client *client)
 static bool
 fits(const Client *client, TaskSpec spec)
 {
-    return client->listing != NULL && fit_spread(&spec, client->listing->head);
+    return client->listing != NULL &&
+           job_client_spread(&spec, client->listing->head);
 }
 
 bool
@@ -140,7 +141,7 @@ submit(Client *client, ClientCall *call)
     spec.command = job->exit_code != 0 ? fails : sleeps;
     spec.n_command = job->exit_code != 0 ? 3 : 2;
     spec.name = (char *)job->name;
-    fit_spread(&spec, client->listing->head);
+    job_client_spread(&spec, client->listing->head);
     if (spec.name[0] == '\0' || task_wire_mistake(&spec) != NULL) {
         spec.name = line;
     }
@@ -376,3 +377,26 @@ const NodeProgram job_client_program = {
     .step = step,
     .free = destroy,
 };
+
+bool
+job_client_spread(TaskSpec *spec, const TaskHead *head)
+{
+    TaskSpec part = *spec;
+
+    for (uint32_t width = 1; width <= head->n_workers; width++) {
+        uint32_t count = 0;
+
+        part.nodes = width > 1 ? width : 0;
+        part.cpus = (spec->cpus + width - 1) / width;
+        part.memory = (spec->memory + width - 1) / width;
+        part.gpus = (spec->gpus + width - 1) / width;
+        for (size_t i = 0; i < head->n_workers && count < width; i++) {
+            count += fit_into(&part, head->workers[i]->capacity);
+        }
+        if (count == width) {
+            *spec = part;
+            return true;
+        }
+    }
+    return false;
+}

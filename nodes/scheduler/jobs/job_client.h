@@ -24,5 +24,9 @@ extern const NodeProgram job_client_program;
  * @client, and the @index of the job in JobTrace.jobs. */
 bool job_client_identify(const TaskSpec *spec, uint64_t *client,
                          uint64_t *index);
+/* Divides the needs of @spec evenly among the fewest workers of @head that can
+ * hold them when they are idle, and rounds up. Returns false if there are none.
+ */
+bool job_client_spread(TaskSpec *spec, const TaskHead *head);
 
 #endif

@@ -13,6 +13,7 @@
 
 #include "nodes/scheduler/dispatch.h"
 #include "nodes/scheduler/fit.h"
+#include "nodes/scheduler/jobs/job_client.h"
 #include "nodes/scheduler/jobs/job_trace.h"
 #include "nodes/scheduler/lifecycle.h"
 #include "nodes/scheduler/scheduler.h"
@@ -62,7 +63,7 @@ submit(const Job *job)
     spec.cpus = (uint64_t)job->cpus;
     spec.gpus = (uint64_t)job->gpus;
     spec.estimate = (SimTime)job_trace_estimate_ms(job) * SIM_MS;
-    if (!fit_spread(&spec, board.head)) {
+    if (!job_client_spread(&spec, board.head)) {
         g_error("the job in line %u is too large", job->line);
     }
     request.spec = &spec;
