@@ -105,11 +105,12 @@ read_change(char **at, GDateYear year)
         int64_t week = strtol(*at + 1, at, 10);
         int64_t weekday = strtol(*at + 1, at, 10);
 
-        for (GDateDay day = 1; week > 0 && g_date_valid_dmy(day, number, year);
+        for (GDateDay day = 1;
+             week > 0 && g_date_valid_dmy(day, (GDateMonth)number, year);
              day++) {
             GDate next = {0};
 
-            g_date_set_dmy(&next, day, number, year);
+            g_date_set_dmy(&next, day, (GDateMonth)number, year);
             if (g_date_get_weekday(&next) % 7 == weekday) {
                 date = next;
                 week--;
