@@ -56,6 +56,8 @@
  * just late. TCP counts three duplicate acknowledgements (RFC 5681, section
  * 3.2). */
 #define RAFT_GAP_REFUSALS 3u
+/* A loss shrinks the window of a follower, but not below so many messages. */
+#define RAFT_WINDOW_MIN 8u
 /* The most unanswered AppendRequests on a stream, and chunks of a snapshot.
  * They are large. */
 #define RAFT_STREAM_INFLIGHT_MAX 4u
@@ -248,6 +250,9 @@ typedef struct RaftPeer {
     uint64_t *inflight;      /* ring buffer: the last index of each message that
                               * is not answered */
     unsigned inflight_first, inflight_count;
+    /* The limit of inflight_count. A loss shrinks it, until all entries are
+     * sent again. */
+    unsigned window;
     uint64_t gap_index; /* the last gap that it reported, and how often */
     unsigned gap_refusals;
     uint64_t empty_sequence;    /* of the last heartbeat */

@@ -63,6 +63,7 @@ raft_replication_meet(Raft *raft, NodeId id)
     peer->gap_index = peer->empty_sequence = peer->empty_commit = 0;
     peer->answered_sequence = 0;
     peer->inflight_first = peer->inflight_count = 0;
+    peer->window = (unsigned)raft->settings.inflight_max;
     peer->heard_at = raft->now;
     peer->sent_at = 0;
     peer->received_index = peer->stream_asked = 0;
@@ -397,11 +398,13 @@ flush_peer(Raft *raft, NodeId id, Effects *fx)
         return;
     }
     while (peer->next_index <= last_for(raft, id) &&
-           (peer->inflight_count < raft->settings.inflight_max ||
-            BUG(RAFT_WINDOW_IGNORED))) {
+           (peer->inflight_count < peer->window || BUG(RAFT_WINDOW_IGNORED))) {
         if (!send_entries(raft, id, fx) || RAFT_BUGGIFY(raft, SEND_LESS, fx)) {
             break;
         }
+    }
+    if (peer->next_index > last_for(raft, id)) {
+        peer->window = (unsigned)raft->settings.inflight_max;
     }
     if (peer->inflight_count == raft->settings.inflight_max &&
         peer->next_index == raft->log.last_index) {
@@ -652,6 +655,12 @@ refused(Raft *raft, NodeId id, const RaftMessage *m, Effects *fx)
         }
         SOMETIMES(fx, RAFT_APPEND_GAP);
     }
+    /* All messages behind a lost one are sent again. With a large window, these
+     * copies would fill a slow link that loses many. */
+    if (term == 0 && peer->mode == RAFT_REPLICATE && !BUG(RAFT_WINDOW_RESENT)) {
+        peer->window =
+            MIN(MAX(peer->inflight_count / 2, RAFT_WINDOW_MIN), peer->window);
+    }
     peer->gap_index = 0;
     if (next <= peer->match_index && raft->host != NULL) {
         peer->match_index = 0; /* its folder may be an older copy */
@@ -704,6 +713,7 @@ inflight_pop(Raft *raft, RaftPeer *peer)
     while (peer->inflight_count > 0 &&
            peer->inflight[peer->inflight_first] <= peer->match_index) {
         peer->inflight_count--;
+        peer->window += peer->window < raft->settings.inflight_max;
         if (++peer->inflight_first == raft->settings.inflight_max) {
             peer->inflight_first = 0;
         }

@@ -107,7 +107,7 @@ service_settings_keys(ServiceSettings *settings, ConfigKey *keys)
         {"inflight_max", CONFIG_COUNT, &raft->inflight_max, 1,
          RAFT_INFLIGHT_MAX,
          "Maximum number of AppendRequest messages that a leader sends ahead "
-         "of a follower's answers."},
+         "of a follower's answers. After a loss, it sends fewer for a while."},
         {"snapshot_threshold", CONFIG_COUNT, &raft->snapshot_threshold, 0,
          UINT64_C(1) << 40,
          "Number of entries after which a node takes the next snapshot. It "
