@@ -299,7 +299,8 @@ known_failures_match(const KnownFailure *entry, const char *signature,
     g_autofree char *place = route != NULL ? normalized(route) : NULL;
     g_autofree char *found = normalized(signature);
     g_autofree char *plain = signature_without_cause(entry->kind);
-    g_autofree char *kind = normalized(plain ?: signature);
+    g_autofree char *stored = signature_without_role(plain ?: signature);
+    g_autofree char *kind = normalized(stored);
 
     /* A crash under random faults has no route. */
     bool anywhere = route == NULL && (signature_alike(found, "exit", true) ||

@@ -414,7 +414,7 @@ static void
 read_violation(RunFolder *folder, JsonNode *object)
 {
     JsonNode *first = json_read_item(json_read_member(object, "violations"), 0);
-    const char *check, *message, *role, *onset, *name;
+    const char *check, *message, *onset, *name;
     RunViolation violation = {0};
 
     folder->signature = g_strdup("");
@@ -431,20 +431,17 @@ read_violation(RunFolder *folder, JsonNode *object)
         folder->message = g_strdup(message);
         g_strlcpy(violation.check, check, sizeof(violation.check));
         g_strlcpy(violation.message, message, sizeof(violation.message));
-        if (text_member(first, "role", &role)) {
-            g_strlcpy(violation.role, role, sizeof(violation.role));
-        }
         if (text_member(first, "name", &name)) {
             g_strlcpy(violation.name, name, sizeof(violation.name));
         }
         signature_of_violation(&violation, signature);
         g_free(folder->signature);
         /* A test or a masked message keeps the kind that was stored. */
-        folder->signature =
-            g_strdup((violation.name[0] != '\0' || strstr(message, "***")) &&
-                             text_member(object, "signature", &name)
-                         ? name
-                         : signature);
+        folder->signature = signature_without_role(
+            (violation.name[0] != '\0' || strstr(message, "***")) &&
+                    text_member(object, "signature", &name)
+                ? name
+                : signature);
         /* Folders of older builds don't have these. */
         if (text_member(first, "onset", &onset) &&
             count_member(first, "since_ns", &folder->since)) {

@@ -80,9 +80,6 @@ with_secrets(const RunViolation *violation)
                                *reason != '\0' ? head : violation->name,
                                g_strchomp(reason));
     }
-    if (violation->role[0] != '\0') {
-        g_string_append_printf(whole, " %s", violation->role);
-    }
     g_string_append(whole, ": ");
     /* The parser knows a companion's metrics only while that is loaded. */
     if (parts[0] != NULL && (strcmp(violation->check, "criterion") == 0 ||
@@ -265,10 +262,26 @@ signature_of_message(const char *message)
 }
 
 char *
+signature_without_role(const char *kind)
+{
+    static const char *const roles[] = {
+        " follower:", " pre-candidate:", " candidate:", " leader:", " down:"};
+    GString *text = g_string_new(kind);
+    size_t check = strcspn(kind, " :");
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(roles); i++) {
+        if (g_str_has_prefix(kind + check, roles[i])) {
+            g_string_erase(text, (gssize)check, (gssize)strlen(roles[i]) - 1);
+        }
+    }
+    return g_string_free(text, FALSE);
+}
+
+char *
 signature_portable(const char *signature)
 {
     bool crash = signature_alike(signature, "crash", true);
-    char *text = g_strdup(signature);
+    char *text = signature_without_role(signature);
     char *guess = strstr(text, GUESS);
 
     if (guess != NULL) {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The kind of a failure. Two runs with the same signature failed in the same
- * way. It consists of the check, the role of the node, and the message without
- * its numbers, because seeds and terms differ between runs of the same kind.
+ * way. It consists of the check and the message without its numbers, because
+ * nodes and terms differ between runs of the same kind.
  * The folders of source files are left out, because checkouts differ.
  * For a missed criterion, it is the criterion itself with its numbers, which
  * are those of the scenario. For a property or a failure of a Linux program
@@ -20,7 +20,7 @@
 #define SIGNATURE_SLUG_SIZE 80u
 
 /* Returns the signature of the first violation of @result, or "" if there is
- * none: "one-vote follower: node # voted for # and # in term #". */
+ * none: "one-vote: node # voted for # and # in term #". */
 void signature_of(const RunResult *result, char text[SIGNATURE_SIZE]);
 /* Like signature_of(), for one violation. */
 void signature_of_violation(const RunViolation *violation,
@@ -55,17 +55,20 @@ char *signature_headline(const char *signature, const char *message);
 /* Returns @message with a '#' for each part that depends on the seed. The
  * caller owns it. */
 char *signature_of_message(const char *message);
+/* Returns @kind without the node's role, which older builds put behind the
+ * check. The caller owns the result. */
+char *signature_without_role(const char *kind);
 /* Returns @signature without the parts that depend on the checkout or the
- * compiler, and without a guessed cause. Older builds stored
- * signatures with these parts, so call it before you compare a stored one. The
- * caller owns the result. */
+ * compiler, a role and a guessed cause. Older builds stored signatures with
+ * these parts, so call it before you compare a stored one. The caller owns the
+ * result. */
 char *signature_portable(const char *signature);
 /* Returns true if runs with these signatures have the same failure. With
  * @loosely, the same check is enough. "" never matches. Histories that are not
  * linearizable are alike whichever operation shows it. */
 bool signature_alike(const char *one, const char *other, bool loosely);
-/* Makes a name for a folder from @signature: the check, the role and a hash,
- * with only letters, digits and '-'. */
+/* Makes a name for a folder from @signature: the check and a hash, with only
+ * letters, digits and '-'. */
 void signature_slug(const char *signature, char slug[SIGNATURE_SLUG_SIZE]);
 
 #endif

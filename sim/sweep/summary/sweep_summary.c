@@ -317,10 +317,10 @@ compare(SweepSummary *summary)
         for (unsigned k = 0; k < summary->known->len; k++) {
             const ResultsKnown *one =
                 &g_array_index(summary->known, ResultsKnown, k);
+            g_autofree char *name = signature_without_role(one->name);
 
-            seen |= one->runs > 0 &&
-                    (signature_covers(one->name, group->portable) ||
-                     signature_was(group->portable, one->name, ""));
+            seen |= one->runs > 0 && (signature_covers(name, group->portable) ||
+                                      signature_was(group->portable, name, ""));
         }
         if (!seen) {
             g_ptr_array_add(summary->resolved, g_strdup(group->signature));

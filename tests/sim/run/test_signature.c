@@ -12,7 +12,7 @@ static const struct {
     const char *want;
 } kinds[] = {
     {"one-vote", "follower", "node 3 voted for 1 and 2 in term 17",
-     "one-vote follower: node # voted for # and # in term #"},
+     "one-vote: node # voted for # and # in term #"},
     {"x", "", "by 1.500 s of 10.25 s.", "x: by # s of # s."},
     /* A criterion is itself, however it was missed. */
     {"criterion", "", "latency.p99.9 <= 700 ms: it was 1.2 s",
@@ -23,9 +23,9 @@ static const struct {
      "recovery: progress within 2 s of last-change"},
     {"x", "", "leader 3: it was 12", "x: leader #: it was #"},
     {"crash", "leader", "assertion raft.c:712: term == 3",
-     "crash leader: assertion raft.c:#: term == #"},
+     "crash: assertion raft.c:#: term == #"},
     {"crash", "leader", "died of SIGSEGV in decode_v2()",
-     "crash leader: died of SIGSEGV in decode_v2()"},
+     "crash: died of SIGSEGV in decode_v2()"},
     /* Checkouts and compilers differ. */
     {"crash", "", "/ci/job 7/12:30/a.c:9: step: Assertion `a/b > 1' failed.",
      "crash: a.c:#: step: Assertion `a/b > #' failed."},
@@ -44,7 +44,7 @@ static const struct {
     {"x", "", "/w/x/a.c:9: lost /config/name", "x: a.c:#: lost /config/name"},
     /* How many nodes a list has differs from seed to seed. */
     {"commit-durable", "leader", "held by nodes 1, 2, 4 only",
-     "commit-durable leader: held by nodes # only"},
+     "commit-durable: held by nodes # only"},
     {"liveness", "", "n1 n2 n14, a quorum, of n3, n4",
      "liveness: n#, a quorum, of n#"},
     /* A hash is a number, a word of the same letters is not. */
@@ -61,8 +61,13 @@ START_TEST(one_kind)
     RunViolation violation = {0};
     char text[SIGNATURE_SIZE];
     g_autofree char *again = signature_portable(kinds[_i].want);
+    g_autofree char *older =
+        g_strconcat(kinds[_i].check, *kinds[_i].role ? " " : "", kinds[_i].role,
+                    strchr(kinds[_i].want, ':'), NULL);
+    g_autofree char *of_older = signature_portable(older);
 
     ck_assert_str_eq(again, kinds[_i].want);
+    ck_assert_str_eq(of_older, kinds[_i].want);
     g_strlcpy(violation.check, kinds[_i].check, sizeof(violation.check));
     g_strlcpy(violation.role, kinds[_i].role, sizeof(violation.role));
     g_strlcpy(violation.message, kinds[_i].message, sizeof(violation.message));
