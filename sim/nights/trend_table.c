@@ -12,8 +12,10 @@
 #define HOUR_NS     3600e9
 #define LABEL_SHOWN 10 /* characters of a night's name */
 #define BAR_PIXELS  24
-/* A larger share of excused runs is marked. */
-#define EXCUSED_PERCENT 1u
+/* A larger share of excused runs is always marked. */
+#define EXCUSED_PERCENT 10u
+/* Chance may add so many excused runs to twice the expected number. */
+#define EXCUSED_SLACK 10u
 /* The bar of a chance is empty at 10^-CHANCE_DECADES, and full at 1. */
 #define CHANCE_DECADES 7.0
 
@@ -85,6 +87,21 @@ by_verdicts(gconstpointer left, gconstpointer right)
     return violated ?: unknown;
 }
 
+/* Returns true if many runs of @night are excused, or clearly more than in the
+ * night before. */
+static bool
+excuses_many(const TrendScenario *scenario, unsigned night)
+{
+    const TrendWork *work = &scenario->work[night];
+    const TrendWork *before = &scenario->work[night > 0 ? night - 1 : 0];
+
+    return work->excused * 100 > work->runs * EXCUSED_PERCENT ||
+           (before->runs > 0 && work->excused > 2 * (before->excused + 1) *
+                                                        work->runs /
+                                                        before->runs +
+                                                    EXCUSED_SLACK);
+}
+
 static void
 add_verdicts(const TrendPage *page, const TrendScenario *scenario,
              unsigned night)
@@ -108,9 +125,7 @@ add_verdicts(const TrendPage *page, const TrendScenario *scenario,
                work->troubles == 1 ? "warning" : "warnings");
     add_number(out, "absent", work->passed == work->runs ? work->runs : 0,
                "ok");
-    add_number(out,
-               work->excused * 100 > work->runs * EXCUSED_PERCENT ? "ongoing"
-                                                                  : "zero",
+    add_number(out, excuses_many(scenario, night) ? "ongoing" : "zero",
                work->excused, "excused");
     g_string_append(out, "</td>");
 }
