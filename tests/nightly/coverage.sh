@@ -7,7 +7,7 @@
 # a function never ran, unless not_run.txt has the reason.
 #
 # From the environment:
-#   SEEDS   the number of seeds for each scenario (default: 100)
+#   SEEDS   the number of seeds for each scenario (default: 300)
 #   SEED    the first seed (default: 1)
 #   JOBS    for the build and the sweeps (default: one for each core)
 set -eu
@@ -26,7 +26,7 @@ make -s -j "$jobs" seedbed seedbed-node LDFLAGS=--coverage \
     { tail -n 40 make.log && exit 255; }
 find . -name '*.gcda' -delete
 for scenario; do
-    ./seedbed sweep "$scenario" --seed "${SEED:-1}" --repeat "${SEEDS:-100}" \
+    ./seedbed sweep "$scenario" --seed "${SEED:-1}" --repeat "${SEEDS:-300}" \
         --jobs "$jobs" --fail-fast 1 --no-out >sweep.txt 2>&1 || { cat sweep.txt && exit 1; }
 done
 # Clients, tools and live hosts are no part of the nodes.

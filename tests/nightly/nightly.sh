@@ -40,9 +40,17 @@ usual='raft-chaos raft-swarm raft-scrub raft-burst raft-narrow raft-gray raft-ba
     swim-swarm members-swarm members-gray
     tasks-swarm tasks-gray
     broker-chaos broker-cluster broker-full broker-reload broker-rot broker-gray
-    platform/gray'
+    platform/gray platform/swarm'
+# Each of these sets up one situation, so it gets a tenth of the usual time.
+directed='raft-overload raft-rot raft-power raft-founders raft-beaten
+    raft-slow-leader raft-slow-links raft-slow-disks raft-inherited-backlog
+    raft-stream-order raft-stream-answer raft-stream-power raft-stream-refused
+    raft-cost-loss raft-cost-window tasks-flapping broker-bad-input'
 # shellcheck disable=SC2086  # they are words
-[ $# -gt 0 ] || set -- $usual
+case $# in
+0) set -- $usual $directed ;;
+*) [ "$1" = --list ] || directed= ;;
+esac
 
 refuse() {
     echo "nightly: $*" >&2
@@ -81,7 +89,7 @@ for scenario in "$@"; do
         ;;
     --list)
         # shellcheck disable=SC2086  # they are words
-        printf '%s\n' $usual
+        printf '%s\n' $usual $directed
         exit 0
         ;;
     -*) refuse "found '$scenario', expected a scenario; see --help" ;;
@@ -107,8 +115,17 @@ bisect=$(seconds "${BISECT:-10min}") ||
 project=${PROJECT:-$([ -e "$1" ] && dirname "$1" || echo .)}
 commit=$(git -C "$project" rev-parse --verify --quiet HEAD 2>/dev/null) ||
     [ -z "${PROJECT:-}" ] || refuse "PROJECT: found '$PROJECT', expected a git checkout"
-share=$((all / $#))
-[ "$share" -gt 0 ] || share=1
+tenth=$((all * 1000 / (10 * $# - 9 * $(echo "$directed" | wc -w)) + 1))
+
+# Prints the options that limit the sweep of the scenario $1.
+share_of() {
+    # shellcheck disable=SC2086  # they are words
+    if printf '%s\n' $directed | grep -qxF -e "$1"; then
+        echo "--for ${tenth}ms --repeat 5000"
+    else
+        echo "--for $((tenth < 100 ? 1000 : tenth * 10))ms"
+    fi
+}
 
 # Prints those words of OPTIONS that `seedbed retest` takes as well.
 retest_options() {
@@ -191,6 +208,22 @@ is_outdated() {
     [ -s "$2" ] && ! grep -aq "^  [^ ].*/$1\.[^/]*Z .*fails as before$" "$2"
 }
 
+# Prints the folder of the last night before $1 that has swept the scenario $2.
+night_before() {
+    find "$results/" -mindepth 3 -maxdepth 3 -path "*Z/$2/summary.json" | sort |
+        sed -n "\\,/$1/[^/]*/summary.json\$,q; s,/[^/]*/summary.json\$,,p" | tail -n 1
+}
+
+# is_new KIND NIGHT NAME: returns 0 if KIND has no plan yet, or if its plans passed
+# in the night before, and fail again.
+is_new() {
+    ! exists "$results/plans/$3/$1".*Z || {
+        is_outdated "$1" "$(night_before "$2" "$3")/$3.retest.txt" &&
+            ! is_outdated "$1" "$results/$2/$3.retest.txt" &&
+            ! exists "$results/plans/$3/$1.$(basename "$(night_before "$2" "$3")")"
+    }
+}
+
 # keep_plans NIGHT NAME: copies the run folders of a sweep into plans/NAME, where
 # they outlive their night. A kind gets another plan only if its old ones miss it.
 keep_plans() {
@@ -202,7 +235,7 @@ keep_plans() {
         determinism-*) [ -e "$failure/run.json" ] || continue ;;
         *) grep -qs '"verdict" : "violated"' "$failure/run.json" || continue ;;
         esac
-        exists "$kept/$kind".*Z || [ "$kind" != "${kind#determinism-}" ] ||
+        ! is_new "$kind" "$1" "$2" || [ "$kind" != "${kind#determinism-}" ] ||
             printf '%s\n' "$1/$2/failures/$kind" >>"$results/.new"
         if ! exists "$kept/$kind".*Z ||
             is_outdated "$kind" "$results/$1/$2.retest.txt"; then
@@ -224,13 +257,6 @@ shrink_kind() {
     sed '1s/^/\nshrunk: /; 2d; /^ *before  *after$/,/^$/d; /^$/d' "$1/shrunk.txt"
 }
 
-# Prints the commit of the last night before $1 that has swept the scenario $2.
-good_commit() {
-    find "$results/" -mindepth 3 -maxdepth 3 -path "*Z/$2/summary.json" | sort |
-        sed -n "\\,/$1/[^/]*/summary.json\$,q; s,/[^/]*/summary.json\$,,p" | tail -n 1 |
-        { IFS= read -r earlier && cat "$earlier/commit" 2>/dev/null; }
-}
-
 # bisect_kind NIGHT/NAME/failures/KIND SCENARIO...: adds its commit to the mail.
 bisect_kind() {
     new=$results/$1 own_night=${1%%/*} name=${1#*/}
@@ -241,7 +267,7 @@ bisect_kind() {
     done
     [ $# -gt 0 ] && bad=$(cat "$results/$own_night/commit" 2>/dev/null) || return 0
     [ -s "$new/shrunk.txt" ] || printf '\n%s:\n' "$new"
-    if ! good=$(good_commit "$own_night" "$name"); then
+    if ! good=$(cat "$(night_before "$own_night" "$name")/commit" 2>/dev/null); then
         echo "  no commit is named: no earlier night has recorded one for $name"
         return 0
     fi
@@ -356,8 +382,8 @@ for scenario in "$@"; do
     fi
     [ -n "$stopped" ] || since=$(last_sweep) || since=
     [ -z "$stopped" ] || break
-    # shellcheck disable=SC2086  # OPTIONS are words
-    logged "$out.txt" "$seedbed" sweep "$scenario" --canary --seed "$seed" --for "${share}s" \
+    # shellcheck disable=SC2046,SC2086  # they are words
+    logged "$out.txt" "$seedbed" sweep "$scenario" --canary --seed "$seed" $(share_of "$scenario") \
         --out "$out" --junit "$out.xml" ${since:+--since "$since"} ${OPTIONS:-}
     # An option such as --dry-run ends a sweep well, but without results.
     [ -e "$out/results.sqlite" ] || worst=$((worst > 2 ? worst : 2))

@@ -90,4 +90,18 @@ BUILD_COMMAND='sleep 60'
 export BISECT=1
 search 1 "$good" HEAD
 says 'the time was up'
+
+# A kind that comes back after its repair has a first bad commit, too.
+BUILD_COMMAND='cp source.lua tests/node.lua'
+unset BISECT
+night 1
+says_not 'first bad commit'
+program 'disk.sync("lives")'
+commit repair
+night 0
+program ''
+commit 'save the sync again'
+commit harmless
+night 1
+says '^  first bad commit: .* "save the sync again"'
 nothing_left

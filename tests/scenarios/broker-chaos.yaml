@@ -39,17 +39,17 @@ disk:
 
 clients:
   - program: producer
-    rate: "60/s"
+    rate: {choose: ["60/s", "15/s"], with: load}
     stop: "4 s"
     config: {topics: jobs, batch: 3, size: "0 B", size_max: "600 B", priorities: {choose: ["1", "3"]},
              delayed: "10%", scheduled: "5%", delay: {choose: ["10..300 ms", "10..1500 ms"]}, backoff: "100 ms"}
   - program: producer
-    rate: "40/s"
+    rate: {choose: ["40/s", "10/s"], with: load}
     stop: "4 s"
     config: {topics: "jobs news.kept", level: {choose: [received, written, written]}, batch: 2,
              crash_every: "4 s", backoff: "100 ms"}
   - program: producer
-    rate: "40/s"
+    rate: {choose: ["40/s", "10/s"], with: load}
     stop: "5500 ms"
     config: {topics: "news.kept news.live", batch: 4, leave_every: "4 s", backoff: "100 ms"}
   - count: 2

@@ -43,19 +43,19 @@ disk:
 
 clients:
   - program: producer
-    rate: "48/s"
+    rate: {choose: ["48/s", "12/s"], with: load}
     stop: "4 s"
     timeout: &timeout {lan: "200 ms", wan: "1 s"}
     config: {topics: jobs, batch: 3, size: "0 B", size_max: "200 B", priorities: {choose: ["1", "3"]},
              delayed: "10%", scheduled: "5%", delay: {choose: ["10..300 ms", "10..1500 ms"]}, backoff: "100 ms"}
   - program: producer
-    rate: "24/s"
+    rate: {choose: ["24/s", "6/s"], with: load}
     stop: "4 s"
     timeout: *timeout
     config: {topics: "jobs news.kept", level: {choose: [received, majority]}, batch: 2,
              crash_every: "4 s", backoff: "100 ms"}
   - program: producer
-    rate: "24/s"
+    rate: {choose: ["24/s", "6/s"], with: load}
     stop: "5500 ms"
     timeout: *timeout
     config: {topics: "news.kept news.live", batch: 4, leave_every: "4 s", backoff: "100 ms"}

@@ -28,11 +28,11 @@ disk:
 
 clients:
   - program: producer
-    rate: "60/s"
+    rate: {choose: ["60/s", "15/s"], with: load}
     stop: "5 s"
     config: {topics: "jobs news.kept news.live", batch: 3, delayed: "10%", delay: "10..300 ms", backoff: "100 ms"}
   - program: producer
-    rate: "30/s"
+    rate: {choose: ["30/s", "8/s"], with: load}
     stop: "4 s"
     config: {topics: jobs, level: received, batch: 2, crash_every: "4 s", backoff: "100 ms"}
   # The type selects the topic. A topic in memory refuses the level synced.

@@ -26,6 +26,8 @@ clients:
     rate: "30/s"
     stop: "4 s"
     config: {topics: events, batch: 3, size: "100 B", size_max: "400 B", backoff: "100 ms"}
+  # It falls silent while the clock may be ahead.
+  - {program: producer, rate: "10/s", stop: "1400 ms", config: {topics: events, backoff: "100 ms"}}
   - program: consumer
     config: {topics: events, group: prompt, from: oldest, acks: shuffled, nack: "5%", backoff: "100 ms"}
   - program: consumer

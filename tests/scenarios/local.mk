@@ -2,6 +2,7 @@
 scenariodir = $(pkgdatadir)/scenarios
 dist_scenario_DATA =
 dist_scenario_DATA += %D%/broker.yaml
+dist_scenario_DATA += %D%/broker-bad-input.yaml
 dist_scenario_DATA += %D%/broker-chaos.yaml
 dist_scenario_DATA += %D%/broker-cluster.yaml
 dist_scenario_DATA += %D%/broker-cost.yaml
@@ -76,6 +77,7 @@ dist_scenario_DATA += %D%/raft-cost-idle.yaml
 dist_scenario_DATA += %D%/raft-cost-install.yaml
 dist_scenario_DATA += %D%/raft-cost-lease.yaml
 dist_scenario_DATA += %D%/raft-cost-loss.yaml
+dist_scenario_DATA += %D%/raft-cost-window.yaml
 dist_scenario_DATA += %D%/raft-cost-lost-reads.yaml
 dist_scenario_DATA += %D%/raft-cost-reads.yaml
 dist_scenario_DATA += %D%/raft-cost-large.yaml

@@ -230,4 +230,18 @@ while read -r bug; do
         --seeds "1..$limit" --fail-fast 1 >"$folder/said" 2>&1 || code=$?
     [ "$code" = 1 ] || complain "$bug without duties: exit code $code"
 done <"$folder/by-duty"
+
+# The default night must also find the bugs that are measured in other scenarios.
+sh "$srcdir/tests/nightly/nightly.sh" --list >"$folder/night"
+sed 1d "$folder/all/bugs.csv" | cut -d, -f1,2 | tr , ' ' >"$folder/measured"
+while read -r bug scenario; do
+    ! grep -qxF "$scenario" "$folder/night" || continue
+    code=0
+    for other in $(grep "^${scenario%%-*}-" "$folder/night" | sort -r |
+        grep -E -e '-(swarm|scrub|narrow|gray|chaos)$'); do
+        ./seedbed sweep "$other" --bug "$bug" --no-out -q --seeds 1..100 --fail-fast 1 \
+            >"$folder/said" 2>&1 || { code=$? && break; }
+    done
+    [ "$code" = 1 ] || complain "$bug at night: exit code $code"
+done <"$folder/measured"
 exit $status
