@@ -78,7 +78,8 @@ typedef struct ControlSetup {
 
 typedef struct ControlReady {
     char error[256]; /* empty: all is well */
-    bool ring, needs_bye;
+    bool ring;
+    bool needs_bye; /* it must end in order, to write its line counts */
 } ControlReady;
 
 /* The inputs of a request. Initialise it with zeros. It can be used again. Free

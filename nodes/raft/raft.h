@@ -250,8 +250,8 @@ typedef struct RaftPeer {
     uint64_t *inflight;      /* ring buffer: the last index of each message that
                               * is not answered */
     unsigned inflight_first, inflight_count;
-    /* The limit of inflight_count. A loss shrinks it, until all entries are
-     * sent again. */
+    /* The limit of inflight_count. A loss shrinks it. It is reset once the
+     * leader has sent all its entries. */
     unsigned window;
     uint64_t gap_index; /* the last gap that it reported, and how often */
     unsigned gap_refusals;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The sweeps of many nights, side by side. Each folder below the given one that
- * has sweeps is a night. Only trend_history.h stores more than the sweeps. */
+ * has sweeps is a night. Besides them, only history.tsv is stored. */
 #ifndef SEEDBED_TREND_H
 #define SEEDBED_TREND_H
 

@@ -195,8 +195,8 @@ typedef struct Baseline {
     TrendSums runs, nights; /* the latter has the mean of each night */
 } Baseline;
 
-/* Runs that share a start are not independent. Then nights differ by more than
- * their runs let one expect. */
+/* Runs of one night may be correlated. So from three nights on, the noise is at
+ * least the variance between nights. */
 static bool
 has_drifted(const Baseline *then, TrendSums now)
 {
@@ -276,6 +276,22 @@ new_heading(void)
     return text;
 }
 
+/* @text may be NULL, or in UTF-16. Zeros, as after a power loss, end a line. */
+static char **
+split_lines(char *text, size_t size)
+{
+    g_autofree char *converted =
+        size >= 2 && (g_str_has_prefix(text, "\xff\xfe") ||
+                      g_str_has_prefix(text, "\xfe\xff"))
+            ? g_convert(text, (gssize)size, "UTF-8", "UTF-16", NULL, NULL, NULL)
+            : NULL;
+
+    for (size_t i = 0; i < size; i++) {
+        text[i] = text[i] == '\0' ? '\n' : text[i];
+    }
+    return g_strsplit_set(converted ?: text ?: "", "\r\n", 0);
+}
+
 void
 trend_history_update(Trend *trend)
 {
@@ -286,9 +302,10 @@ trend_history_update(Trend *trend)
     g_autoptr(GString) damaged = g_string_new(NULL);
     g_autoptr(GError) error = NULL;
     g_autofree char *old = NULL;
+    size_t size = 0;
     bool keeps = g_file_test(path, G_FILE_TEST_EXISTS) &&
-                 g_file_get_contents(path, &old, NULL, &error);
-    g_auto(GStrv) lines = g_strsplit_set(old ?: "", "\r\n", 0);
+                 g_file_get_contents(path, &old, &size, &error);
+    g_auto(GStrv) lines = split_lines(old, size);
 
     for (char **line = lines; *line != NULL; line++) {
         TrendRecord record;
@@ -318,8 +335,10 @@ trend_history_update(Trend *trend)
         trend_trouble(last, NULL, "the history is not kept: %s",
                       error->message);
     } else if (damaged->len > 0) {
-        trend_trouble(last, NULL,
-                      "%s ends with damaged lines; repair or delete them",
-                      path);
+        trend_trouble(
+            last, NULL,
+            "%s ends with damaged lines; each needs the columns of the "
+            "heading, with tabs between them; repair or delete them",
+            path);
     }
 }

@@ -86,8 +86,9 @@ judge_plan(TrendRow *plan)
     }
 }
 
-/* Older builds told no causes. In the first night with causes, the kind without
- * one ends, and the causes of that night are judged as if they had its past. */
+/* A kind has no cause if its test was unclear, or if an older build stored it.
+ * In the first night with causes, that kind ends, and the causes of that night
+ * are judged as if they had its past. */
 static void
 judge_with_cause(const Trend *trend, const TrendScenario *scenario,
                  TrendRow *kind)

@@ -73,8 +73,8 @@ is_silent(const RunOptions *options)
            options->stop_at == SIM_NEVER && options->stop_event == 0;
 }
 
-/* Only a run that has stalled can be tested for its cause. So entries that name
- * one accept nothing at first, and the run is repeated if one is right. */
+/* A known failure with a cause applies only after the cause is tested. So this
+ * runs without such entries first, and again if one matches. */
 int
 run_scenario(const RunOptions *options, RunResult *result, GError **error)
 {
@@ -99,7 +99,7 @@ run_scenario(const RunOptions *options, RunResult *result, GError **error)
     }
     first.known_cause = "";
     status = run_once(&first, result, error);
-    if (status >= RUN_BAD_ARGUMENTS ||
+    if (status >= RUN_BAD_ARGUMENTS || result->interrupted ||
         (is_silent(options) &&
          (status != RUN_VIOLATED ||
           !is_known_stall(options->known, result, result->stall.needs)))) {

@@ -222,7 +222,11 @@ typedef struct RunStall {
     char lines[2048];    /* each ends with a newline */
     SimTime from, until; /* the period that they describe */
     uint64_t progress;   /* successes or a script's counts in that period */
+    /* The last progress up to `until`, or 0. After trials, it is that of the
+     * run with only the needed faults. */
+    SimTime progress_at;
     RunTrial trial;
+    bool fails_without; /* the run without faults has the violation, too */
     unsigned needed[RUN_STALL_FAULTS], needed_count; /* numbers of faults */
     /* What the trials have shown it to need, such as "no fault", or "". */
     char needs[96];

@@ -6,9 +6,15 @@
 
 #include "sim/checks/core_quorum.h"
 
-unsigned
-stall_blame_strength(const StallWriter *writer, const StallHold *hold,
-                     NodeId leader)
+/* A hold matters if it takes this many percent of the time that a request
+ * waits. Without a fault behind it, it must take more. */
+#define STRONG       15u
+#define STRONG_ALONE 50u
+#define ANY_LEADER   UINT32_MAX
+
+/* Returns how many percent of the time @hold takes while @leader leads. */
+static unsigned
+strength_of(const StallWriter *writer, const StallHold *hold, NodeId leader)
 {
     SimTime full =
         hold->what.kind < WORLD_HOLD_LINK_LOSS ? writer->patience : SIM_S;
@@ -223,7 +229,7 @@ follow(StallWriter *writer)
             counts[id] * 5 >= stall->look_count &&
             counts[id] * (stall->wait ? 1 : 3) >= counts[writer->leader]) {
             EACH (StallHold, hold, stall->holds) {
-                hold->now = stall_blame_strength(writer, hold, id);
+                hold->now = strength_of(writer, hold, id);
             }
             blame_needs(writer, &stall->looks[i]);
         }
@@ -255,7 +261,8 @@ stall_blame_outlasts(const Stall *stall)
 {
     return stall->known->trial == STALL_NEEDS &&
            stall_blame_lasting(stall) == 0 &&
-           stall->progress_at < last_quarter(stall) &&
+           MAX(stall->progress_at, stall->known->progress_at) <
+               last_quarter(stall) &&
            (!stall->whole || stall->progress_at != 0);
 }
 
@@ -297,7 +304,7 @@ blame_tried(const StallWriter *writer, bool of_faults)
     EACH (StallHold, hold, stall->holds) {
         const WorldHold *what = &hold->what;
 
-        hold->strength = stall_blame_strength(writer, hold, ANY_LEADER);
+        hold->strength = strength_of(writer, hold, ANY_LEADER);
         if (of_faults
                 ? what->kind != WORLD_HOLD_OTHER && hold->strength >= least &&
                       is_needed(stall->known, what)

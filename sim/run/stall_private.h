@@ -140,14 +140,7 @@ struct Stall {
     MembershipConfiguration members;
     NodeId refuser; /* the node with the most refusals, or 0 */
     NodeId leader;  /* the last node that began to lead */
-    NodeId former;  /* the last one that began to lead before the period */
 };
-
-/* A hold matters if it takes this many percent of the time that a request
- * waits. Without a fault behind it, it must take more. */
-#define STRONG       15u
-#define STRONG_ALONE 50u
-#define ANY_LEADER   UINT32_MAX
 
 /* The places of a host in a stall. The first with a hold names the cause. */
 enum {
@@ -215,9 +208,6 @@ SimTime stall_period_start(const Stall *stall, RunTrial trial);
 /* Also sets the fields of @writer that say who waits. */
 void stall_waiters_write(StallWriter *writer);
 
-/* Returns how many percent of the time @hold takes while @leader leads. */
-unsigned stall_blame_strength(const StallWriter *writer, const StallHold *hold,
-                              NodeId leader);
 /* Returns a bit for the kind of each needed fault that lasts into the last
  * quarter of the period. */
 uint64_t stall_blame_lasting(const Stall *stall);

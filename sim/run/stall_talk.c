@@ -87,8 +87,8 @@ stall_talk_line(const Stall *stall, const StallTalk *talk)
         talk->words);
 }
 
-/* Returns true if @talk has ended long ago: with a lost message or, if no host
- * is known to be needed, about when the progress ended. */
+/* Returns true if @talk has ended long ago: about when the progress ended, or
+ * with an answer that a client still waits for. */
 static bool
 fell_silent(const StallWriter *writer, const StallTalk *talk)
 {
@@ -98,11 +98,7 @@ fell_silent(const StallWriter *writer, const StallTalk *talk)
                 talk->to == request->client;
 
     return talk->at < (writer->from + stall->until) / 2 &&
-           (writer->result->trial != STALL_UNTRIED
-                ? owes ||
-                      talk->at + SIM_S >= MIN(stall->from, stall->progress_at)
-                : talk->drop != NULL &&
-                      MAX(talk->from, talk->to) <= stall->scenario->node_count);
+           (owes || talk->at + SIM_S >= MIN(stall->from, stall->progress_at));
 }
 
 /* Returns true if @talk opens connections, and is old or followed by data. */
@@ -144,7 +140,6 @@ stall_talk_write(const StallWriter *writer, NodeId host, NodeId peer)
     g_autoptr(GPtrArray) talks = g_ptr_array_new();
     bool of_nodes =
         writer->stall->has_roles && (writer->entry || !writer->leader);
-    unsigned limit = writer->result->trial == STALL_UNTRIED ? SHOWN : 2 * SHOWN;
     unsigned shown = 0;
     NodeSet quiet = {0};
 
@@ -164,7 +159,7 @@ stall_talk_write(const StallWriter *writer, NodeId host, NodeId peer)
         bool silent = fell_silent(writer, talk);
         g_autofree char *line = NULL;
 
-        if (shown >= (silent ? SHOWN : limit)) {
+        if (shown >= (silent ? SHOWN : 2 * SHOWN)) {
             continue;
         }
         stall_add_host(&quiet, silent ? talk->from : 0);

@@ -324,7 +324,7 @@ name_needs(const Stall *stall, RunStall *result)
 {
     g_autoptr(GString) names = g_string_new(NULL);
 
-    if (result->trial == STALL_NO_FAULT &&
+    if ((result->trial == STALL_NO_FAULT || result->fails_without) &&
         (stall->fault_at != SIM_NEVER || stall->scenario->rate_count > 0)) {
         g_strlcpy(result->needs, RUN_STALL_NO_FAULT, sizeof result->needs);
     } else if (result->trial == STALL_NEEDS) {
@@ -351,6 +351,10 @@ stall_text_write(Stall *stall, RunStall *result)
     const StallWait *wait = stall->wait;
     const StallHold *held;
     g_autofree char *waits = NULL;
+    /* Either the work was due during the fault, or the program is stuck. */
+    bool never_done = result->trial == STALL_NEEDS && stall->whole &&
+                      stall->progress_at == 0 &&
+                      stall_blame_lasting(stall) == 0;
 
     result->from = writer.from = stall_period_start(stall, result->trial);
     g_string_printf(out, "period    %.3f s to %.3f s\n", SECONDS(writer.from),
@@ -375,6 +379,8 @@ stall_text_write(Stall *stall, RunStall *result)
         g_autofree char *hold = g_strdup(result->cause);
 
         g_snprintf(result->cause, sizeof result->cause, "%s; %s", waits, hold);
+    } else if (never_done) {
+        stall_talk_write(&writer, 0, 0);
     } else if (held->why[0] == '\0') {
         /* The program itself fills this queue. */
         stall_talk_write(&writer, held->what.host, held->what.peer);
@@ -383,6 +389,10 @@ stall_text_write(Stall *stall, RunStall *result)
         g_snprintf(result->cause, sizeof result->cause,
                    "unclear: %s may take part",
                    result->needed_count > 1 ? "several faults" : "a fault");
+    } else if (never_done && wait == NULL) {
+        g_strlcpy(result->cause,
+                  "a fault is over, but the work is not done afterwards",
+                  sizeof result->cause);
     } else if (result->trial == STALL_NEEDS && !held) {
         g_strlcpy(
             result->cause,

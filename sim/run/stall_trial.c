@@ -22,11 +22,12 @@
 typedef struct Trials {
     const RunBody *repeat;
     const Plan *plan;
-    GArray *lines;  /* the indexes of the faults in `plan` */
-    bool *removed;  /* by index in `plan` */
-    unsigned left;  /* trials */
-    bool unsure;    /* a trial could not be made */
-    uint64_t usual; /* the progress without faults, if it tells; or 0 */
+    GArray *lines;       /* the indexes of the faults in `plan` */
+    bool *removed;       /* by index in `plan` */
+    unsigned left;       /* trials */
+    bool unsure;         /* a trial could not be made */
+    uint64_t usual;      /* the progress without faults, if it tells; or 0 */
+    SimTime progress_at; /* of the last trial that had the stall */
 } Trials;
 
 /* Runs the plan without the removed faults. Returns false if it cannot. */
@@ -125,6 +126,7 @@ reduce(Trials *self, unsigned from, unsigned to, bool needed)
 
     set_removed(self, from, to, true);
     if (!needed && try_plan(self) && stalls(self)) {
+        self->progress_at = self->repeat->result->stall.progress_at;
         return true;
     }
     set_removed(self, from, to, false);
@@ -160,8 +162,9 @@ search(Trials *self, RunStall *stall)
     if (stalls(self)) {
         return STALL_NO_FAULT;
     }
+    stall->fails_without = fails_alike(self, false);
     if (self->usual == 0 && trial->verdict != RUN_PASS &&
-        !fails_alike(self, false)) {
+        !stall->fails_without) {
         self->unsure = true;
     }
     (void)reduce(self, 0, self->lines->len, true);
@@ -187,6 +190,7 @@ stall_trial_run(const RunBody *repeat, const Plan *plan, RunStall *stall)
         }
     }
     stall->trial = search(&self, stall);
+    stall->progress_at = self.progress_at;
     for (unsigned i = 0; i < lines->len; i++) {
         unsigned at = g_array_index(lines, unsigned, i);
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds the faults that a stall needs, by repeating its run without some of
- * them. This serves programs that do not state whom they need. */
+ * them. */
 #ifndef SEEDBED_STALL_TRIAL_H
 #define SEEDBED_STALL_TRIAL_H
 

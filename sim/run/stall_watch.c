@@ -445,7 +445,6 @@ add_change(Stall *stall, NodeId id, StallChangeKind kind)
     host->asked_by[kind] = 0;
     if (change.of_leader) {
         stall->leader = id;
-        stall->former = stall->now <= stall->from ? id : stall->former;
         for (NodeId other = 0; other <= stall->host_count; other++) {
             stall->hosts[other].asked_by[kind] = 0;
         }
@@ -616,6 +615,7 @@ stall_watch_finish(Stall *stall, RunStall *result)
         (stall->view->stated & STATEMENT_BIT(STATEMENT_ROLE)) != 0;
     *result = *stall->known;
     result->progress = stall->progress;
+    result->progress_at = stall->progress_at;
     if (result->trial != STALL_TRYING && stall->look_count > 0 &&
         !stall_period_narrow(stall, result)) {
         if (result->trial == STALL_UNTRIED) {

@@ -279,11 +279,11 @@ run_all(Sweep *sweep)
         }
         report(sweep);
     }
-    sweep->outcome->interrupted = interrupts > 0;
     sweep->outcome->elsewhere = sweep->held->len;
     if (sweep->status == 0 && interrupts <= 1) {
         test_causes(sweep);
     }
+    sweep->outcome->interrupted = interrupts > 0;
     if (sweep->status == 0 && interrupts <= 1) {
         run_baselines(sweep);
         if (!sweep->options->no_capsules) {

@@ -180,9 +180,6 @@ read_violation(JsonNode *object, ResultsRow *row)
     g_strlcpy(row->violation.role, json_read_text(found, "role"),
               sizeof(row->violation.role));
     signature_of_violation(&row->violation, row->signature);
-    signature_add_cause(
-        row->signature,
-        json_read_text(json_read_member(object, "stall"), "cause"));
 }
 
 static void

@@ -281,7 +281,9 @@ take_capsule(Sweep *sweep, const SweepJob *job, const SweepReply *reply)
                !g_str_has_prefix(job->signature, "determinism:") &&
                !keep_finding(sweep, job)) {
         take_odd_capsule(sweep, job, reply);
-    } else if (!results_set_capsule(sweep->folder.results, job->signature,
+    } else if (!results_add_explanation(sweep->folder.results, &reply->row,
+                                        &error) ||
+               !results_set_capsule(sweep->folder.results, job->signature,
                                     job->units[0].variant, job->units[0].seed,
                                     &error)) {
         sweep_fail(sweep, RUN_INTERNAL, error);

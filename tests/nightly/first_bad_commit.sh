@@ -14,7 +14,7 @@
 #   PROJECT        a folder of the checkout (default: the current one)
 #   SEEDBED        the program (default: seedbed, from $PATH); if it is in the
 #                  project, each commit has its own
-#   BISECT         the most seconds for the search (default: 600)
+#   BISECT         how long to search (default: 10min)
 #   CLONE          a folder for the clone, which stays for further searches
 #                  (default: a temporary one)
 #   OPTIONS        further options of `seedbed retest`
@@ -32,10 +32,25 @@ fi
 # A hook of git sets these, and they would lead to the checkout.
 unset GIT_DIR GIT_WORK_TREE GIT_INDEX_FILE
 top=$(git -C "${PROJECT:-.}" rev-parse --show-toplevel) || exit 254
-good=$(git -C "$top" rev-parse --verify "$3^{commit}") || exit 254
+good=$(git -C "$top" rev-parse --verify --quiet "$3^{commit}") || {
+    echo "no commit is named: the checkout lacks the good commit $3; a shallow clone needs more history"
+    exit 254
+}
 bad=$(git -C "$top" rev-parse --verify "${4:-HEAD}^{commit}") || exit 254
 original=$(realpath -e "$1") || exit 254
-budget=${BISECT:-600}
+budget=${BISECT:-10min}
+case $budget in
+[!1-9]* | *[!0-9]*[0-9]*) budget=x ;;
+*[0-9]h) budget=$((${budget%h} * 3600)) ;;
+*[0-9]min) budget=$((${budget%min} * 60)) ;;
+*) budget=${budget%s} ;;
+esac
+case $budget in
+*[!0-9]*)
+    echo "BISECT: found '$BISECT', expected a time such as 10min" >&2
+    exit 254
+    ;;
+esac
 deadline=$(($(date +%s) + budget))
 work=$(mktemp -d)
 child=
@@ -81,8 +96,11 @@ member() {
     sed -n "s/^ *\"$1\" *: *\"\{0,1\}\([^\",]*\).*/\1/p" "$work/log" | tail -n 1
 }
 
+# Files of the last build must go: a Makefile may lack a dependency.
 build() {
     git -C "$clone" checkout --quiet --force --detach "$1" &&
+        git -C "$clone" clean -qffdx &&
+        git -C "$clone" submodule --quiet foreach --recursive git clean -qffdx &&
         limited "$clone" sh -c "$BUILD_COMMAND" && mkdir -p "$here"
 }
 
@@ -120,7 +138,8 @@ measure() {
 }
 
 cannot_run() {
-    give_up "a clone of $(describe "$1") cannot run the plan:" \
+    [ "$(member outcome)" != differs ] && how='cannot run the plan' || how='fails in another way'
+    give_up "a clone of $(describe "$1") $how:" \
         "$(member message | grep . || tail -n 1 "$work/log")"
 }
 
@@ -132,9 +151,9 @@ copy_plan() {
     done
 }
 
-# Prints the commits that may still be the first bad one, the oldest first.
+# [OPTION]: prints the commits that may still be the first bad one, the oldest first.
 candidates() {
-    git -C "$clone" rev-list --reverse "$bad" --not --glob='refs/bisect/good-*'
+    git -C "$clone" rev-list ${1:+"$1"} --reverse "$bad" --not --glob='refs/bisect/good-*'
 }
 
 seedbed=$(in_clone "$(command -v "${SEEDBED:-seedbed}")")
@@ -143,16 +162,18 @@ scenario=$2
 here=$(in_clone .)
 
 [ "$good" != "$bad" ] ||
-    give_up "there is none since the last good night, so the bug is older, or is not committed"
+    give_up "nothing was committed since the last good night, so the bug is older, or is not committed"
 git -C "$top" merge-base --is-ancestor "$good" "$bad" ||
     give_up "$(describe "$good") of the last good night is no ancestor of tonight's commit"
+[ ! -f "$2" ] || ! grep -v '^ *#' "$2" | grep -qF "$top/" ||
+    give_up "$2 names a file of the project by an absolute path; make it relative"
 [ -d "$clone/.git" ] || git clone --quiet --shared --no-checkout "$top" "$clone"
 
-copy_plan "$original" unshrunk
-plans=unshrunk
+copy_plan "$original" original
+plans=original
 if [ -e "$original/shrunk/run.json" ]; then
     copy_plan "$original/shrunk" shrunk
-    plans='shrunk unshrunk'
+    plans='shrunk original'
 fi
 
 # The plan that fails with most seeds comes first.
@@ -160,9 +181,11 @@ build "$bad" || give_up "a clone of $(describe "$bad") does not build"
 for plan in $plans; do
     measure "$plan"
     [ "$verdict" != skip ] || cannot_run "$bad"
-    case $(member program) in
+    case $(member program):$scenario:$seedbed in
     "$clone"/*) ;;
     "$top"/*) give_up "$2 names its program by an absolute path; make it relative" ;;
+    *"$clone"/*) ;;
+    *) give_up "neither $2 nor its program is in the project $top" ;;
     esac
     [ "$verdict" = good ] || echo "$((1000 * failed / sample)):$seeds:$plan" >>"$work/rates"
 done
@@ -184,25 +207,40 @@ for rate in $ranked; do
 done
 [ "$verdict" = good ] || give_up "$passes"
 
-git -C "$clone" bisect start --no-checkout "$bad" "$good" >/dev/null
-while [ "$(candidates | wc -l)" -gt 1 ]; do
-    commit=$(git -C "$clone" rev-parse BISECT_HEAD)
-    verdict=skip
-    ! build "$commit" || judge "$plan" --repeat "$seeds"
-    [ "$verdict" != bad ] || bad=$commit
-    if ! git -C "$clone" bisect "$verdict" "$commit" >/dev/null; then
-        echo "the first bad commit is one of these; all but the last do not build, or cannot run the plan:"
-        for commit in $(candidates); do
-            echo "  $(describe "$commit")"
-        done
-        exit 0
-    fi
-done
+# [OPTION]: moves `bad` back to the first bad commit. Fails if one of its parents
+# is bad, too: git takes all ancestors of a good commit for good.
+bisect() {
+    passed=$good
+    git -C "$clone" bisect start --no-checkout "$@" "$bad" "$good" >/dev/null
+    while [ "$(candidates "$@" | wc -l)" -gt 1 ]; do
+        commit=$(git -C "$clone" rev-parse BISECT_HEAD)
+        verdict=skip
+        ! build "$commit" || judge "$plan" --repeat "$seeds"
+        [ "$verdict" != bad ] || bad=$commit
+        [ "$verdict" != good ] || passed="$passed $commit"
+        if ! git -C "$clone" bisect "$verdict" "$commit" >/dev/null; then
+            echo "the first bad commit is one of these; all but the last do not build, cannot run the plan, or fail in another way:"
+            for commit in $(candidates "$@"); do
+                echo "  $(describe "$commit")"
+            done
+            exit 0
+        fi
+    done
+    parent=$(git -C "$clone" rev-parse --verify --quiet "$bad^") || return 0
+    echo "$passed" | grep -qw "$parent" ||
+        { build "$parent" && judge "$plan" --repeat "$seeds" && [ "$verdict" = good ]; }
+}
 
-# Its parents have passed these seeds during the search.
+# A merged branch may have begun while an older bug of this kind was there.
+latest=$bad
+bisect || { bad=$latest && bisect --first-parent; } ||
+    give_up "the search ended at $(describe "$bad"), but its parent does not pass either"
+
 build "$bad" || give_up "$(describe "$bad") does not build again"
 judge "$plan" --repeat "$seeds" --count
 failed=$(member as_before)
-[ "${failed:-0}" -ge $confirming ] || printf 'probably the '
+[ "${failed:-0}" -gt 0 ] ||
+    give_up "the search ended at $(describe "$bad"), but the plan does not fail again with it"
+[ "$failed" -ge $confirming ] || printf 'probably the '
 echo "first bad commit: $(describe "$bad")"
-echo "  the $plan plan fails with it in ${failed:-0} of $seeds seeds, and in none with its parent"
+echo "  the $plan plan fails with it in $failed of $seeds seeds, and in none with its parent"

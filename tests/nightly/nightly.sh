@@ -214,14 +214,12 @@ night_before() {
         sed -n "\\,/$1/[^/]*/summary.json\$,q; s,/[^/]*/summary.json\$,,p" | tail -n 1
 }
 
-# is_new KIND NIGHT NAME: returns 0 if KIND has no plan yet, or if its plans passed
-# in the night before, and fail again.
+# is_new KIND NIGHT NAME: returns 0 if KIND has no plan yet, or if neither its plans
+# nor new seeds showed it in the night before.
 is_new() {
-    ! exists "$results/plans/$3/$1".*Z || {
-        is_outdated "$1" "$(night_before "$2" "$3")/$3.retest.txt" &&
-            ! is_outdated "$1" "$results/$2/$3.retest.txt" &&
-            ! exists "$results/plans/$3/$1.$(basename "$(night_before "$2" "$3")")"
-    }
+    earlier=$(night_before "$2" "$3")
+    ! exists "$results/plans/$3/$1".*Z ||
+        { is_outdated "$1" "$earlier/$3.retest.txt" && [ ! -d "$earlier/$3/failures/$1" ]; }
 }
 
 # keep_plans NIGHT NAME: copies the run folders of a sweep into plans/NAME, where
@@ -254,7 +252,9 @@ shrink_kind() {
     logged "$1/shrunk.txt" "$seedbed" shrink "$1" --for "${shrink}s" \
         $(retest_options | grep -E '^(--jobs|-j)') 2>"$1/shrunk.log"
     [ -s "$1/shrunk.txt" ] || echo "not shrunk: $(tail -n 1 "$1/shrunk.log")"
-    sed '1s/^/\nshrunk: /; 2d; /^ *before  *after$/,/^$/d; /^$/d' "$1/shrunk.txt"
+    sed '1s/^/\nshrunk: /; 2{/criterion/!d;}; /^ *before  *after$/,/^$/d; /^$/d' "$1/shrunk.txt"
+    [ ! -s "$1/shrunk.txt" ] ||
+        echo "  Nodes and settings may be simpler than yours: see scenario.yaml in that folder."
 }
 
 # bisect_kind NIGHT/NAME/failures/KIND SCENARIO...: adds its commit to the mail.
@@ -280,7 +280,7 @@ bisect_kind() {
 # explain_new SCENARIO...: looks closer at the kinds that keep_plans has noted as
 # new. This does not change the exit code.
 explain_new() {
-    before=$worst left=5 clone=$results/.clone
+    before=$worst left=5 clone=$results/.clone VERBOSE=
     rm -rf "$clone"
     while IFS= read -r kind && [ -z "$stopped" ] && [ $((left -= 1)) -ge 0 ]; do
         [ -d "$results/$kind" ] || continue
@@ -288,6 +288,7 @@ explain_new() {
         [ -z "${BUILD_COMMAND:-}" ] || [ -n "$stopped" ] || bisect_kind "$kind" "$@"
     done <"$results/.new"
     rm -rf "$clone"
+    [ -z "$stopped" ] || echo "stopped by a signal; the next night looks at these kinds again" || true
     worst=$((${stopped:-0} && before < 2 ? 2 : before))
 }
 
@@ -324,6 +325,7 @@ reason=$(mkdir -p "$results" 2>&1 && touch "$results/.lock" 2>&1) ||
 exec 9>>"$results/.lock"
 flock -n 9 || [ $? != 1 ] ||
     refuse "RESULTS: another night still works in $results; wait for its end"
+unexplained=$(cat "$results/.new" 2>/dev/null) || true
 # A night that was killed has not kept its plans.
 killed=0 worst=0
 for mark in "$results"/*Z/unreported; do
@@ -401,11 +403,12 @@ ln -sfnT "$night" "$results/last" || true
 # The trend compares with the last night that was reported, so that one must stay.
 keep_nights $(((keep > 2 ? keep : 2) + killed))
 status=0
-"$seedbed" trend "$results" --news || status=$?
+news=$("$seedbed" trend "$results" --news) || status=$?
+[ -z "$news" ] || printf '%s\n' "$news" || status=255
 [ $status != 0 ] || rm -f "$results"/*Z/unreported
 [ $status -le $worst ] || worst=$status
-[ ! -s "$results/.new" ] || explain_new "$@"
-rm -f "$results/.new"
+[ -z "$news$unexplained" ] || [ ! -s "$results/.new" ] || explain_new "$@"
+[ -n "$stopped" ] || rm -f "$results/.new"
 # The news may have commands that name a killed night.
 keep_nights $((keep + killed))
 exit $worst

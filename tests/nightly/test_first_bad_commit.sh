@@ -8,7 +8,8 @@ disable_tools gnuplot addr2line
 mkdir -p "$folder/my project/tests"
 cd "$folder/my project"
 export SEEDBED="$seedbed" FOR=1h REPEAT=2 RESULTS="$folder/nights" OPTIONS='--jobs 1 --repeat 40'
-export BUILD_COMMAND='test ! -e broken && cp source.lua tests/node.lua'
+# Like a Makefile that lacks a dependency, it keeps an old result.
+export BUILD_COMMAND='test ! -e broken && { test -e tests/node.lua || cp source.lua tests/node.lua; }'
 export GIT_CONFIG_GLOBAL=/dev/null GIT_CONFIG_SYSTEM=/dev/null
 git init --quiet
 
@@ -29,7 +30,7 @@ END
 }
 
 night() {
-    sh -c "$BUILD_COMMAND"
+    cp source.lua tests/node.lua
     expect "$1" sh "$srcdir/tests/nightly/nightly.sh" tests/own.yaml
 }
 
@@ -69,7 +70,7 @@ says '^  To make it fail: .*n1'
 says_not 'To make it fail: .*pause'
 says "^  first bad commit: $(git rev-parse --short "$bad") \"save a sync\" \(Ada, "
 # The shrunk plan cannot tell: a power loss during the first sync has always lost the count.
-says '^    the unshrunk plan fails with it in [0-9]+ of [0-9]+ seeds, and in none with its parent$'
+says '^    the original plan fails with it in [0-9]+ of [0-9]+ seeds, and in none with its parent$'
 says "the project's commit: .*$(printf %.7s "$good")"
 says '^    content of node.lua: '
 find . -type f ! -name node.lua -exec cksum {} + | sort | cmp - ../before || fail "the checkout has changed"
@@ -87,7 +88,9 @@ says '"repair the build"'
 says '"save a sync"'
 says_not harmless
 BUILD_COMMAND='sleep 60'
-export BISECT=1
+export BISECT=soon
+search 254 "$good" HEAD
+BISECT=1s
 search 1 "$good" HEAD
 says 'the time was up'
 
@@ -104,4 +107,22 @@ commit 'save the sync again'
 commit harmless
 night 1
 says '^  first bad commit: .* "save the sync again"'
+
+# A branch that began before a repair has the old bug, but is not to blame.
+git branch topic
+program 'disk.sync("lives")'
+commit repair
+good=$(git rev-parse HEAD)
+git checkout --quiet topic
+for _ in 1 2 3 4; do
+    commit harmless
+done
+git checkout --quiet -
+git -c user.name=Ada -c user.email=ada@example.org merge --quiet --strategy ours --no-edit topic
+program ''
+commit 'a third time'
+search 0 "$good" HEAD
+says 'first bad commit: .* "a third time"'
+search 254 0123456 HEAD
+says 'lacks the good commit'
 nothing_left

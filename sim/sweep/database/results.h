@@ -201,8 +201,8 @@ typedef struct ResultsGroup {
 /* Returns the groups, largest first. The caller owns the array (of
  * ResultsGroup). On an error, returns NULL and sets @error. */
 GArray *results_groups(Results *results, GError **error);
-/* Stores the stall and the excuse of @row, as results_add() does. If its kind
- * lacks the cause of the stall, the first line has it. */
+/* Stores the stall and the excuse of @row, as results_add() does. The first
+ * line has the cause. */
 bool results_add_explanation(Results *results, const ResultsRow *row,
                              GError **error);
 /* Notes that the capsule of @signature is that of (@variant, @seed). */

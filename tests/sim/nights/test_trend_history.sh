@@ -46,3 +46,13 @@ echo 'half a line' >>nights/history.tsv
 night 28
 says 'history.tsv ends with damaged lines'
 [ "$(tail -n 1 nights/history.tsv)" = 'half a line' ] || fail "a line is lost"
+
+# No row is lost behind zeros, or if a spreadsheet has saved the file as UTF-16.
+sed -i '$d' nights/history.tsv
+cp nights/history.tsv whole.tsv
+{ head -n 1 whole.tsv && printf '\0\0' && sed 1d whole.tsv; } >nights/history.tsv
+expect 0 "$seedbed" trend nights
+cmp whole.tsv nights/history.tsv || fail "zeros end the history"
+iconv -t UTF-16 whole.tsv >nights/history.tsv
+expect 0 "$seedbed" trend nights
+cmp whole.tsv nights/history.tsv || fail "UTF-16 is not read"

@@ -81,3 +81,32 @@ expect 0 "$seedbed" trend nights --json
 says '"excused" : [1-5],'
 grep '<tr><th scope="row">' nights/trend.html | head -2 | tr -d '\n' |
     grep -q '>tiny<.*>1 failed<.*>able.*"ongoing">[1-5] excused<' || fail "no overview"
+
+# A server without a bug, and a criterion for a counter.
+cat >count.yaml <<'END'
+duration: 4 s
+nodes: {count: 1, script: 'while true do local m, from = receive(); sleep(config.delay); send(from, m) end', config: {delay: 10 ms}}
+clients:
+  - background: true
+    script: |
+      count("ok", 0)
+      while true do
+        send(1, {})
+        if receive("200 ms") then count("ok") end
+        sleep("20 ms")
+      end
+faults: {timed: [{at: 2 s, kind: pause, nodes: n1, for: 5 s}]}
+expect: {criteria: [ok >= 80]}
+END
+# An accepted cause does not hide a server that is too slow without any fault.
+expect 1 "$seedbed" sweep count.yaml --repeat 2 --no-out
+says '^  criterion: ok >= 80; tested: it needs a lasting pause$'
+sed -n '/^- kind/,$p' stdout >known.yaml
+expect 0 "$seedbed" sweep count.yaml --repeat 2 --no-out --known known.yaml
+expect 1 "$seedbed" sweep count.yaml --repeat 2 --no-out --known known.yaml --set nodes.config.delay=60ms
+says 'tested: it needs no fault$'
+# The server recovers from the needed fault. A later one keeps it silent.
+expect 1 "$seedbed" run count.yaml --out silent --set 'faults.timed=[
+    {at: 30 ms, kind: crash, nodes: n1, for: 2400 ms}, {at: 2435 ms, kind: pause, nodes: n1}]'
+says '^  needs     fault 1 '
+says '^  cause     a node is down$'
