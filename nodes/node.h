@@ -11,10 +11,10 @@
  * writes that to output.txt in the run folder.
  *
  * This header is installed. Your own program needs node.h, effects.h, dice.h,
- * bytes.h and the library libseedbed-node.a; buggify.h, config.h, quantity.h
- * and probes.h are there if you want them. nodes/examples/echo/echo.c is a
- * complete example. node_companion.h tells the simulator about your
- * protocol. */
+ * bytes.h and the library libseedbed-node.a; buggify.h, config.h, inspect.h,
+ * quantity.h and probes.h are there if you want them. The example
+ * nodes/examples/echo/echo.c is complete. node_companion.h tells the simulator
+ * about your protocol. */
 #ifndef SEEDBED_NODE_H
 #define SEEDBED_NODE_H
 
@@ -338,6 +338,7 @@ node_group_of(const NodeGroup *groups, unsigned count, NodeId id)
 }
 
 struct Monitor;
+struct NodeInspector;
 struct Permits;
 
 /* What a node program gets when a node is made: at each start of the node, and
@@ -379,6 +380,9 @@ typedef struct NodeSetup {
     /* Only for Seedbed's own libraries: what a live host shows on /metrics and
      * /health. It is NULL whenever @peers is. */
     struct Monitor *monitor;
+    /* For inspect_add() of inspect.h. NULL unless somebody wants to see the
+     * node's state. */
+    struct NodeInspector *inspector;
 } NodeSetup;
 
 #define NODE_SERVICES_SIZE 256u
@@ -404,8 +408,9 @@ typedef struct NodeProgram {
 } NodeProgram;
 
 /* A host runs programs from NODE_ABI_OLDEST up to its own NODE_ABI. In ABI 1,
- * NodeSetup ends with `buggify`, and in ABI 2 with `traits` or before. */
-#define NODE_ABI        3u
+ * NodeSetup ends with `buggify`, in ABI 2 with `traits` or before, and in ABI 3
+ * before `inspector`. */
+#define NODE_ABI        4u
 #define NODE_ABI_OLDEST 1u
 
 /* A program that is built as a shared object defines this function. It returns

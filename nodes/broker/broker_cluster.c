@@ -2,6 +2,7 @@
 /* Makes the durable topics a state machine of Raft. */
 #include "nodes/broker/broker_cluster.h"
 
+#include "nodes/raft/raft_inspect.h"
 #include "nodes/broker/broker_facts.h"
 #include "nodes/broker/broker_pattern.h"
 #include "nodes/broker/broker_snapshot.h"
@@ -432,6 +433,7 @@ broker_cluster_make(Broker *broker, const NodeSetup *setup, char *error,
     cluster->raft->buggify = setup->buggify;
     raft_set_host(cluster->raft, setup->peers);
     raft_monitor_attach(cluster->raft, setup->monitor);
+    inspect_add(setup, raft_inspect, cluster->raft);
     broker->turn.last_token = &cluster->raft->last_token;
     if ((cause = raft_witness_check(cluster->raft)) != NULL) {
         g_snprintf(error, error_size, "witnesses: %s", cause);

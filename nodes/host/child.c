@@ -16,6 +16,7 @@
 
 #include "nodes/host/child_setup.h"
 #include "nodes/host/fatal.h"
+#include "nodes/host/inspector.h"
 #include "nodes/host/line_counts.h"
 #include "nodes/host/printed.h"
 #include "nodes/host/transport.h"
@@ -31,7 +32,8 @@ typedef struct Child {
     Effects fx;
     Wire out;
     Printed printed;
-    ControlSetup setup; /* the node may keep its groups */
+    NodeInspector *inspector; /* or NULL */
+    ControlSetup setup;       /* the node may keep its groups */
 } Child;
 
 static bool shake_hands(Child *child, ChildSetup find);
@@ -112,6 +114,7 @@ child_run_setup(ChildSetup find)
     if (child.node != NULL) {
         child.program->free(child.node);
     }
+    inspector_free(child.inspector);
     control_inputs_clear(&child.inputs);
     effects_clear(&child.fx);
     wire_clear(&child.out);
@@ -127,7 +130,8 @@ shake_hands(Child *child, ChildSetup find)
     ControlHello hello = {.abi = CONTROL_ABI,
                           .capabilities =
                               CONTROL_CAN_RING | CONTROL_CAN_BUG_NAMES |
-                              CONTROL_CAN_GROUPS | CONTROL_CAN_INPUT};
+                              CONTROL_CAN_GROUPS | CONTROL_CAN_INPUT |
+                              CONTROL_CAN_INSPECT};
     ControlReady ready = {0};
     ControlSetup *setup = &child->setup;
     bool said;
@@ -193,6 +197,7 @@ make_node(Child *child, const ControlSetup *setup, ChildSetup find,
         return;
     }
     child->self = setup->self;
+    told.inspector = child->inspector = setup->inspect ? inspector_new() : NULL;
     child->program = find(setup, ready->error, sizeof ready->error);
     if (child->program == NULL) {
         return;
@@ -253,6 +258,9 @@ answer_request(Child *child)
     for (unsigned i = 0; more; i++) {
         errno = 0; /* for fatal_lacks_memory() */
         child->program->step(child->node, &inputs->items[i], &child->fx);
+        if (child->inspector != NULL) {
+            inspector_take(child->inspector, &child->fx);
+        }
         printed_take(&child->printed, &child->fx);
         more = i + 1 < inputs->count &&
                control_may_go_on(&child->fx, child->self, &inputs->items[i + 1],

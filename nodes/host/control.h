@@ -43,6 +43,7 @@ typedef enum ControlCapability {
     CONTROL_CAN_BUG_NAMES = 2, /* read Setup.bug_names */
     CONTROL_CAN_GROUPS = 4,    /* read Setup.groups */
     CONTROL_CAN_INPUT = 8,     /* read Setup.input */
+    CONTROL_CAN_INSPECT = 16,  /* read Setup.inspect */
 } ControlCapability;
 
 /* The number with which a child greets. Some children send their NODE_ABI
@@ -74,6 +75,7 @@ typedef struct ControlSetup {
     unsigned group_count;
     /* Owned after decoding, or NULL. Only sent with CONTROL_CAN_INPUT. */
     char *input;
+    bool inspect; /* only sent with CONTROL_CAN_INSPECT */
 } ControlSetup;
 
 typedef struct ControlReady {

@@ -66,6 +66,7 @@ control_put_setup(Wire *out, const ControlSetup *setup)
     if (setup->input != NULL) {
         wire_put_text(out, 12, setup->input);
     }
+    wire_put_u64(out, 13, setup->inspect);
 }
 
 static void
@@ -130,6 +131,9 @@ control_get_setup(Slice message, ControlSetup *setup, ControlError *error)
             break;
         case BYTES(12):
             input = slice_of(reader.data, reader.size);
+            break;
+        case VARINT(13):
+            setup->inspect = reader.value != 0;
             break;
         case BYTES(11):
             break; /* see get_groups() */

@@ -5,6 +5,7 @@ libnodes_a_SOURCES += %D%/control_effect.c
 libnodes_a_SOURCES += %D%/control_handshake.c
 libnodes_a_SOURCES += %D%/control_rules.c
 libnodes_a_SOURCES += %D%/fatal.c %D%/fatal.h
+libnodes_a_SOURCES += %D%/inspector.c %D%/inspector.h
 libnodes_a_SOURCES += %D%/printed.c %D%/printed.h
 libnodes_a_SOURCES += %D%/line_counts.c %D%/line_counts.h
 libnodes_a_SOURCES += %D%/log_line.h
@@ -16,7 +17,7 @@ libnodes_a_SOURCES += %D%/wire.h
 
 libseedbed_node_a_SOURCES += \
 	%D%/child.c %D%/control.c %D%/control_effect.c \
-	%D%/control_handshake.c %D%/control_rules.c \
+	%D%/control_handshake.c %D%/control_rules.c %D%/inspector.c \
 	%D%/fatal.c %D%/line_counts.c %D%/printed.c %D%/ring.c %D%/transport.c
 nobase_pkginclude_HEADERS += %D%/child.h
 

@@ -13,6 +13,7 @@ libnodes_a_SOURCES += %D%/raft_members.c %D%/raft_members.h
 libnodes_a_SOURCES += %D%/raft_members_change.c
 libnodes_a_SOURCES += %D%/raft_quorum.c
 libnodes_a_SOURCES += %D%/raft_monitor.c %D%/raft_monitor.h
+libnodes_a_SOURCES += %D%/raft_inspect.c %D%/raft_inspect.h
 libnodes_a_SOURCES += %D%/raft_read.c %D%/raft_read.h
 libnodes_a_SOURCES += %D%/raft_record.c %D%/raft_record.h
 libnodes_a_SOURCES += %D%/raft_recovery.c %D%/raft_recovery.h

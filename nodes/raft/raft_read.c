@@ -407,3 +407,27 @@ raft_read_free(RaftReads *reads)
     g_array_unref(reads->waiting);
     g_free(reads);
 }
+
+void
+raft_read_inspect(const Raft *raft, NodeInspector *out)
+{
+    const RaftReads *reads = raft->reads;
+
+    if (raft->role == RAFT_LEADER &&
+        raft->settings.reads.chosen == RAFT_READS_LEASE &&
+        reads->lease_from != 0 && !reads->lease_dropped) {
+        inspect_time(out, "lease ends",
+                     reads->lease_from + raft->settings.election_timeout.low -
+                         raft->settings.lease_margin);
+    }
+    if (reads->waiting->len > reads->first) {
+        const Waiting *first =
+            &g_array_index(reads->waiting, Waiting, reads->first);
+
+        inspect_field(out, "reads that wait",
+                      first->index == UNKNOWN
+                          ? "%u"
+                          : "%u, the first for index %" G_GUINT64_FORMAT,
+                      reads->waiting->len - reads->first, first->index);
+    }
+}

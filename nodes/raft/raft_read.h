@@ -21,6 +21,7 @@
 #ifndef SEEDBED_RAFT_READ_H
 #define SEEDBED_RAFT_READ_H
 
+#include "nodes/inspect.h"
 #include "nodes/raft/raft.h"
 
 /* Begins a read. Returns its number: RaftMachine.read() is called when it may
@@ -60,5 +61,7 @@ void raft_read_timer(Raft *raft, Effects *fx);
 /* Asks the voters because of new reads, and carries out those that are ready.
  * Call it at the end of each step. */
 void raft_read_flush(Raft *raft, Effects *fx);
+/* Shows the lease and the reads that wait. */
+void raft_read_inspect(const Raft *raft, NodeInspector *out);
 
 #endif

@@ -32,7 +32,7 @@ libseedbed_service_a_SOURCES = \
 	nodes/bugs.c nodes/frame.c nodes/hash.c nodes/member.c nodes/packed.c \
 	nodes/raft/raft.c nodes/raft/raft_election.c \
 	nodes/raft/raft_follower.c nodes/raft/raft_install.c nodes/raft/raft_idle.c \
-	nodes/raft/raft_invariants.c \
+	nodes/raft/raft_inspect.c nodes/raft/raft_invariants.c \
 	nodes/raft/raft_live.c \
 	nodes/raft/raft_log.c nodes/raft/raft_members.c nodes/raft/raft_read.c \
 	nodes/raft/raft_members_change.c nodes/raft/raft_quorum.c \

@@ -5,6 +5,7 @@
 #include <glib.h>
 #include <string.h>
 
+#include "nodes/raft/raft_inspect.h"
 #include "nodes/probes.h"
 #include "nodes/service/service_clock.h"
 #include "nodes/service/service_leader.h"
@@ -161,6 +162,9 @@ service_protocol(MemberProtocol *protocol, const Service *const *services,
         return false;
     }
     raft_monitor_attach(replica->raft, setup->monitor);
+    inspect_add(setup, raft_inspect, replica->raft);
+    inspect_add(setup, service_group_inspect,
+                service_server_group(replica->server));
     service_server_attach(replica->server, replica->raft);
     group = service_server_group(replica->server);
     if (group->leads) {

@@ -88,6 +88,7 @@
 #define SEEDBED_SERVICE_H
 
 #include "nodes/effects.h"
+#include "nodes/inspect.h"
 #include "nodes/permit.h"
 #include "nodes/service/service_wire.h"
 
@@ -241,6 +242,8 @@ typedef struct Service {
      * and adds @gap to counters whose numbers must not be given out twice, such
      * as fencing tokens. May be NULL. */
     void (*from_backup)(void *state, uint64_t gap);
+    /* Shows the state, see nodes/inspect.h. May be NULL. */
+    InspectFunction *inspect;
 } Service;
 
 /* Service.rewind() for a state that has no deadlines on the wall clock. */

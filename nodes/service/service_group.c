@@ -160,3 +160,18 @@ part_clear(ServicePart *part)
     service_sessions_free(part->sessions);
     part->service->free(part->state);
 }
+
+void
+service_group_inspect(const void *data, NodeInspector *out)
+{
+    const ServiceGroup *group = data;
+
+    for (unsigned i = 0; i < group->count; i++) {
+        const ServicePart *part = &group->parts[i];
+
+        service_sessions_inspect(part->sessions, out);
+        if (part->service->inspect != NULL) {
+            part->service->inspect(part->state, out);
+        }
+    }
+}

@@ -46,6 +46,8 @@ bool service_group_check(const Service *const *services, unsigned count,
 void service_group_init(ServiceGroup *group, const Service *const *services,
                         unsigned count);
 void service_group_clear(ServiceGroup *group);
+/* An InspectFunction; @data is a ServiceGroup. */
+void service_group_inspect(const void *data, NodeInspector *out);
 /* Returns a hash of the picture that @part would have at @time. */
 uint64_t service_group_digest(const ServicePart *part, SimTime time);
 /* Makes @part as it was before the first command. */

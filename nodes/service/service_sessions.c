@@ -12,6 +12,8 @@
 #define ABSENT     256u /* added to the status of an answer without a value */
 #define OWNER_MASK 0xffffffu
 
+#define SESSIONS_SHOWN 64u
+
 typedef struct Answer {
     uint64_t serial;
     uint64_t index; /* where the request took effect */
@@ -363,4 +365,30 @@ static void
 answer_clear(gpointer answer)
 {
     slice_drop(&((Answer *)answer)->value);
+}
+
+void
+service_sessions_inspect(const ServiceSessions *sessions, NodeInspector *out)
+{
+    const GArray *all = sessions->all;
+
+    if (all->len > SESSIONS_SHOWN) {
+        inspect_field(out, "older sessions", "%u", all->len - SESSIONS_SHOWN);
+    }
+    for (unsigned i = all->len - MIN(all->len, SESSIONS_SHOWN); i < all->len;
+         i++) {
+        const Session *session = &g_array_index(all, Session, i);
+        const GArray *answers = session->answers;
+        Answer last = answers->len > 0
+                          ? g_array_index(answers, Answer, answers->len - 1)
+                          : (Answer){0};
+
+        inspect_row(out, "session", session->id,
+                    answers->len > 0
+                        ? "used at index %" G_GUINT64_FORMAT
+                          ", %u answers, the last to serial %" G_GUINT64_FORMAT
+                          " at index %" G_GUINT64_FORMAT
+                        : "used at index %" G_GUINT64_FORMAT ", %u answers",
+                    session->used, answers->len, last.serial, last.index);
+    }
 }

@@ -30,6 +30,9 @@ ServiceSessions *service_sessions_new(void);
 void service_sessions_free(ServiceSessions *sessions);
 /* Returns true if there is no session. */
 bool service_sessions_none(const ServiceSessions *sessions);
+/* Shows the newest sessions. */
+void service_sessions_inspect(const ServiceSessions *sessions,
+                              NodeInspector *out);
 
 /* Call the next two for each command with `once`, in this order. */
 

@@ -380,6 +380,8 @@ send_setup(Process *process, const NodeSetup *setup, const ControlHello *hello)
     char *bug_names[BUG_COUNT + 1] = {NULL};
     TransportResult result;
 
+    told.inspect =
+        (capabilities & CONTROL_CAN_INSPECT) != 0 && setup->inspector != NULL;
     if ((capabilities & CONTROL_CAN_INPUT) != 0 && setup->input != NULL) {
         told.input = (char *)setup->input->text;
     }

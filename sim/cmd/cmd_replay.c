@@ -13,6 +13,7 @@
 #include "nodes/quantity.h"
 #include "sim/cmd/command.h"
 #include "sim/cmd/replay_gdb.h"
+#include "sim/cmd/replay_state.h"
 #include "sim/cmd/replay_visit.h"
 #include "sim/cmd/summary.h"
 #include "sim/nights/subfolders.h"
@@ -30,6 +31,7 @@
 typedef struct ReplayOptions {
     char *until, *gdb, *attach, *exec, *copy, *limit, *out; /* owned */
     gboolean print_trace, verbose, json, quiet;
+    uint64_t step; /* of --until, or 0 */
 } ReplayOptions;
 
 static void options_clear(ReplayOptions *given);
@@ -50,7 +52,7 @@ typedef struct Replay {
 
 static RunFolder *load(const char *path, const char *program);
 static int replay_folder(Replay *replay, SimTime until);
-static bool judge_options(const ReplayOptions *given, SimTime *until);
+static bool judge_options(ReplayOptions *given, SimTime *until);
 static bool find_node(const RunFolder *folder, const char *option,
                       const char *text, NodeId *node);
 static void complete_gdb(char **argv);
@@ -78,7 +80,7 @@ cmd_replay(int argc, char **argv)
     g_auto(GStrv) captures = NULL;
     const GOptionEntry entries[] = {
         {"until", 'u', 0, G_OPTION_ARG_STRING, &given.until,
-         "stop at this time and describe the situation", "TIME"},
+         "stop at this time, or after step:NUMBER, and show the state", "TIME"},
         {"print-trace", 0, 0, G_OPTION_ARG_NONE, &given.print_trace,
          "print the text trace to stdout and everything else to stderr", NULL},
         {"verbose", 'v', 0, G_OPTION_ARG_NONE, &given.verbose,
@@ -103,7 +105,7 @@ cmd_replay(int argc, char **argv)
          "FILE"},
         {"trace", 0, 0, G_OPTION_ARG_STRING_ARRAY, &traces,
          "write the trace into DIR; may be repeated",
-         "text|binary|perfetto|shiviz"},
+         "text|binary|perfetto|shiviz|steps"},
         {"capture", 0, 0, G_OPTION_ARG_STRING_ARRAY, &captures,
          "write the delivered packets into DIR; pcapng has the lost ones too",
          "pcap|pcapng"},
@@ -189,13 +191,23 @@ replay_folder(Replay *replay, SimTime until)
     replay->options.print_trace = given->print_trace;
     replay->options.verbose = given->verbose;
     replay->options.stop_at = until;
-    if (until == SIM_NEVER && replay->folder->onset[0] != '\0') {
+    replay->options.stop_event = given->step;
+    replay->options.steps_from =
+        given->step != 0
+            ? 0
+            : run_files_steps_from(replay->folder->events,
+                                   replay->folder->virtual_ns, until);
+    if (given->until != NULL && !visits && given->gdb == NULL) {
+        replay->options.state_out = tmpfile();
+    }
+    if (given->until == NULL && replay->folder->onset[0] != '\0') {
         replay->options.situation_at = replay->folder->since;
     }
     /* Making lines takes longer than the run, so make them only if they will be
      * printed. */
     replay->options.last_lines =
-        !visits && (until != SIM_NEVER || replay->folder->verdict != RUN_PASS);
+        !visits &&
+        (given->until != NULL || replay->folder->verdict != RUN_PASS);
     replay->options.explains = given->json || !given->quiet;
     if (given->gdb != NULL) {
         replay->options.isolation = ENGINE_PROCESS;
@@ -222,6 +234,9 @@ replay_folder(Replay *replay, SimTime until)
         return cannot_print(replay->result.print_error);
     }
     until = given->attach != NULL ? SIM_NEVER : until;
+    if (given->step != 0 && given->step < replay->folder->events) {
+        until = 0; /* it is before the end */
+    }
     replay->cut = until < replay->folder->virtual_ns;
     replay->same = run_folder_is_same(replay->folder, &replay->result, until);
     if (visits) {
@@ -240,6 +255,7 @@ replay_folder(Replay *replay, SimTime until)
     } else if (!given->quiet) {
         say_end(replay);
     }
+    g_clear_pointer(&replay->options.state_out, fclose);
     return replay->same ? (int)replay->result.verdict : 1;
 }
 
@@ -335,13 +351,17 @@ complete_gdb(char **argv)
 }
 
 static bool
-judge_options(const ReplayOptions *given, SimTime *until)
+judge_options(ReplayOptions *given, SimTime *until)
 {
     *until = SIM_NEVER;
-    if (given->until != NULL && !parse_until(given->until, until)) {
+    if (given->until != NULL && !parse_until(given->until, until) &&
+        !(g_str_has_prefix(given->until, "step:") && given->exec == NULL &&
+          given->copy == NULL &&
+          command_number(given->until + strlen("step:"), 1, UINT64_MAX,
+                         &given->step))) {
         command_complain("replay",
                          "--until: found '%s', expected a time such as "
-                         "\"5.2 s\" or 5.204000512",
+                         "\"5.2 s\" or 5.204000512, or a step such as step:120",
                          given->until);
         return false;
     }
@@ -508,6 +528,8 @@ say_end(const Replay *replay)
     if (result->verdict != RUN_PASS || replay->given->until != NULL ||
         !replay->same) {
         fputs(result->situation, replay->out);
+        replay_state_print(replay->options.state_out, replay->out,
+                           result->node_count);
     }
     for (unsigned i = 0; i < MIN(result->violation_count, RUN_VIOLATIONS_MAX);
          i++) {
@@ -650,6 +672,7 @@ print_json(const Replay *replay)
     } else {
         json_builder_add_null_value(json);
     }
+    replay_state_json(replay->options.state_out, json);
     json_builder_set_member_name(json, "run");
     json_builder_add_value(json, json_from_string(run, NULL));
     json_builder_end_object(json);

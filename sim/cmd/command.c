@@ -119,7 +119,7 @@ command_parse(int *argc, char ***argv, const char *synopsis,
         COMMAND_QUIET(&o->quiet),
         {"trace", 0, 0, G_OPTION_ARG_STRING_ARRAY, &o->traces,
          "write the trace in this form; may be repeated",
-         "text|binary|perfetto|shiviz"},
+         "text|binary|perfetto|shiviz|steps"},
         {"capture", 0, 0, G_OPTION_ARG_STRING_ARRAY, &o->captures,
          "write the delivered packets; pcapng has the lost ones too",
          "pcap|pcapng"},
@@ -430,9 +430,10 @@ command_viewers(const char *verb, char **traces, char **captures,
     } forms[] = {
         {"text", &run->trace_text},         {"binary", &run->trace_binary},
         {"perfetto", &run->trace_perfetto}, {"shiviz", &run->trace_shiviz},
-        {"pcap", &run->capture_pcap},       {"pcapng", &run->capture_pcapng},
+        {"steps", &run->trace_steps},       {"pcap", &run->capture_pcap},
+        {"pcapng", &run->capture_pcapng},
     };
-    const unsigned first_capture = 4;
+    const unsigned first_capture = 5;
 
     for (unsigned kind = 0; kind < 2; kind++) {
         char **names = kind == 0 ? traces : captures;
@@ -448,8 +449,9 @@ command_viewers(const char *verb, char **traces, char **captures,
             if (at == high) {
                 command_complain(verb, "--%s: found '%s', expected %s",
                                  kind == 0 ? "trace" : "capture", names[i],
-                                 kind == 0 ? "text, binary, perfetto or shiviz"
-                                           : "pcap or pcapng");
+                                 kind == 0
+                                     ? "text, binary, perfetto, shiviz or steps"
+                                     : "pcap or pcapng");
                 return false;
             }
             *forms[at].wanted = true;

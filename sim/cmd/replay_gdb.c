@@ -44,7 +44,8 @@ replay_gdb_run(ReplayGdb *gdb, const RunOptions *options, RunResult *result,
                             "program; --gdb alone has breakpoints for it");
         return RUN_BAD_ARGUMENTS;
     }
-    debugger = start(gdb, &step, options->stop_at, error);
+    debugger = start(gdb, &step,
+                     options->stop_event != 0 ? 0 : options->stop_at, error);
     if (debugger == NULL) {
         return RUN_BAD_ARGUMENTS;
     }
@@ -79,7 +80,10 @@ find_step(const ReplayGdb *gdb, const RunOptions *given, RunResult *result,
 
     run_folder_replay_options(folder, &options);
     options.checkpoints = folder->checkpoints;
-    options.stop_at = moment_of(folder, given->stop_at);
+    options.stop_event = given->stop_event;
+    options.stop_at = given->stop_event != 0
+                          ? SIM_NEVER - 1
+                          : moment_of(folder, given->stop_at);
     options.step_node = gdb->node;
     options.step_suspect = folder->node;
     status = run_scenario(&options, result, error);

@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "nodes/host/inspector.h"
 #include "sim/carriers/crash_box.h"
 #include "sim/engine/flow.h"
 #include "sim/engine/tcp.h"
@@ -27,13 +28,14 @@ static bool deliver(Cell *cell, const Event *event);
 static bool must_wait(Cell *cell, const Event *event);
 static void run_inbox(Cell *cell);
 static bool start(Cell *cell, bool idle);
-static bool make_node(Cell *cell, const NodeSetup *setup);
+static bool make_node(Cell *cell, NodeSetup *setup);
 static bool on_datagram(Cell *cell, const Event *event);
 static bool timer_due(Cell *cell, const Event *event);
 static bool on_timer(Cell *cell, const Event *event);
 static bool on_memory(Cell *cell, const Event *event);
 static bool on_visit(Cell *cell, const Event *event);
 static bool never_ends(Cell *cell);
+COLD static void take_state(Cell *cell);
 static uint64_t shuffled(const Cell *cell, uint64_t order1, uint64_t seq,
                          unsigned copy);
 
@@ -95,6 +97,7 @@ cell_handle(Cell *cell, const Event *event)
     cell->out->record.message = 0;
     cell->out->record.peer = 0;
     cell->out->record.death = NULL;
+    cell->out->record.state.data = NULL;
     cell->out->record.absent_probes = UINT64_MAX;
 
     switch (RARE(host->downlink != NULL) && cell_downlink_takes(host, event)
@@ -413,7 +416,7 @@ start(Cell *cell, bool idle)
 /* Returns false if the program died in make(). Its first input counts as the
  * one that killed it. */
 static bool
-make_node(Cell *cell, const NodeSetup *setup)
+make_node(Cell *cell, NodeSetup *setup)
 {
     const CellWorld *world = cell->world;
     uint64_t first = cell->input_count + 1;
@@ -425,6 +428,10 @@ make_node(Cell *cell, const NodeSetup *setup)
         cell->death = *world->fatal_death;
         cell_die(cell);
         return false;
+    }
+    if (world->inspects) {
+        inspector_free(cell->inspector);
+        setup->inspector = cell->inspector = inspector_new();
     }
     if (!cell->carrier->ops->start(cell->carrier, setup, &error)) {
         cell_nonsense(cell, "did not start: %s", error->message);
@@ -577,7 +584,41 @@ cell_step(Cell *cell)
         cell_die(cell);
         return;
     }
+    if (RARE(cell->inspector != NULL)) {
+        take_state(cell);
+    }
     cell_effects_apply(cell);
+}
+
+/* Moves the state of the program from its effects to the record. A program in
+ * another process has registered nothing here, and has added the probe itself. */
+static void
+take_state(Cell *cell)
+{
+    Effects *fx = &cell->out->fx;
+
+    if (cell->now >= cell->world->inspects_from) {
+        crash_box_enter(cell->id, &cell->out->input);
+        inspector_take(cell->inspector, fx);
+        crash_box_leave();
+    }
+    for (unsigned i = fx->count; i-- > 0;) {
+        const Effect *effect = &fx->items[i];
+
+        if (effect->kind == EFFECT_PROBE &&
+            effect->probe.id == INSPECTOR_PROBE) {
+            Slice state = record_payload(effect);
+            uint8_t *copy = effects_alloc(fx, state.size + 1);
+
+            if (state.size > 0) {
+                memcpy(copy, state.data, state.size);
+            }
+            cell->out->record.state = slice_of(copy, state.size);
+            memmove(&fx->items[i], &fx->items[i + 1],
+                    (--fx->count - i) * sizeof(Effect));
+            return;
+        }
+    }
 }
 
 /* A program whose next timer is always due a nanosecond later would keep the
@@ -813,6 +854,7 @@ cell_free(Cell *cell)
         ((Cell *)at->data)->out = cell->out;
     }
     g_slist_free_full(cell->senders, (GDestroyNotify)cell_free);
+    inspector_free(cell->inspector);
     cell_forget(cell);
     cell_block_forget(cell);
     while ((event = g_queue_pop_head(cell->inbox)) != NULL) {

@@ -157,7 +157,8 @@ typedef struct CellWorld {
     NodeId fatal_node;
     uint64_t fatal_input;
     const CarrierDeath *fatal_death;
-    bool lists_points, reads_requests; /* see EngineConfig */
+    bool lists_points, reads_requests, inspects; /* see EngineConfig */
+    SimTime inspects_from;
     /* From the WorldPlugin, for Linux programs: */
     const struct FlowOps *flows;
     const struct CellKernelOps *kernels;
@@ -206,6 +207,7 @@ typedef struct Cell {
     bool waits;         /* for other hosts, by the key `after`: no start */
     bool stopping;      /* the program was asked to stop */
     bool condemned; /* its disk lost data unnoticeably: never start it again */
+    struct NodeInspector *inspector; /* of this incarnation, or NULL */
     CellProcesses processes;
     uint64_t paused_datagrams; /* arrived in this CELL_PROCESSES_PAUSED */
     uint64_t memory_budget;    /* sent after each start; 0: none */

@@ -434,6 +434,8 @@ engine_new(const EngineConfig *config, GError **error)
                     .host_count = hosts,
                     .lists_points = config->lists_points,
                     .reads_requests = config->reads_requests,
+                    .inspects = config->inspects,
+                    .inspects_from = config->inspects_from,
                     .fatal_node = config->fatal_node,
                     .fatal_input = config->fatal_input,
                     .fatal_death = config->fatal_death};

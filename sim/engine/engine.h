@@ -33,6 +33,10 @@ typedef struct EngineConfig {
     bool traces_calls;   /* commands state their system calls */
     bool lists_points;   /* see world_points_text() */
     bool reads_requests; /* see world_requests_all() */
+    /* Records have the state of step programs. Inline nodes are asked only from
+     * @inspects_from on. */
+    bool inspects;
+    SimTime inspects_from;
     /* Nothing else is running: node processes may use the cores that no worker
      * has. */
     bool alone;

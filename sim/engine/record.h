@@ -158,6 +158,9 @@ typedef struct Record {
     /* A fault has ended the process of this client. There is no input, and the
      * effects end its open operations as CLIENT_INFO. */
     bool client_gone;
+    /* With EngineConfig.inspects: the payload of INSPECTOR_PROBE, if the state
+     * has changed. Otherwise its data is NULL. Not part of the digest. */
+    Slice state;
 } Record;
 
 /* Returns the bit of a probe in a set of 64 bits. Several probes may have the

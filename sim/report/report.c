@@ -15,6 +15,7 @@
 #include "sim/report/report_data.h"
 #include "sim/report/report_diagram.h"
 #include "sim/report/report_log.h"
+#include "sim/report/report_steps.h"
 #include "sim/report/report_story.h"
 #include "sim/report/report_tables.h"
 #include "sim/report/report_tests.h"
@@ -107,12 +108,11 @@ report_write_warned(const char *folder, const char *replay,
         html_text(out, data->crash);
         g_string_append(out, "</pre>\n");
     }
-    report_command(out, folder,
-                   replay != NULL ? replay
-                                  : json_read_text(data->run, "replay"),
-                   warnings);
+    replay = replay ?: json_read_text(data->run, "replay");
+    report_command(out, folder, replay, warnings);
     put_history(out, data, folder);
     put_timeline(out, data);
+    report_steps(out, data, folder, replay);
     report_log(out, log);
     put_refusals(out, data);
     put_charts(out, data);

@@ -118,6 +118,7 @@ typedef struct RunOptions {
     bool trace_binary;   /* trace.sbt.zst */
     bool trace_perfetto; /* trace.perfetto-trace */
     bool trace_shiviz;   /* trace.shiviz */
+    bool trace_steps;    /* TRACE_STEPS_FILE */
     bool capture_pcap;   /* capture.pcap */
     bool capture_pcapng; /* capture.pcapng */
     const char *files;   /* their folder if there is no run folder; or NULL */
@@ -134,6 +135,12 @@ typedef struct RunOptions {
     bool no_fork;        /* run in this process: benchmarks, fuzzing */
     bool alone;          /* no other run at the same time, see EngineConfig */
     RunTail tail; /* set if this repeats a failed run for last_events.txt */
+    /* With trace_steps or state_out: earlier steps and states are left out. */
+    SimTime steps_from;
+    bool steps_lack_state; /* the nodes are not asked for it */
+    /* Gets the last values of host_states.h as lines HOST<tab>NAME<tab>VALUE.
+     * Only for a replay. May be NULL. */
+    FILE *state_out;
     uint64_t stop_event; /* replay --until; 0: the end */
     SimTime stop_at;     /* likewise; SIM_NEVER: the end */
     char **bugs;         /* names, NULL-terminated; may be NULL */

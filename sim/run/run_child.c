@@ -22,6 +22,8 @@ typedef struct Area {
     char error[RUN_ENGINE_ERROR_SIZE];
 } Area;
 
+static int look_again(RunBody *work, RunOptions *options,
+                      const RunResult *first, Area *area, GError **error);
 static int look(RunBody *work, RunOptions *options, Area *area, GError **error);
 static int compare(RunResult *first, const RunResult *second);
 static int body_in_area(void *data);
@@ -71,8 +73,7 @@ run_child_judge(RunBody *work, GError **error)
         /* Repeats the run to write the last events before the violation. So
          * cheap runs that pass need no time for this. */
         first = g_memdup2(&area->result, sizeof(*first));
-        options.tail = run_files_tail(first);
-        status = look(work, &options, area, error);
+        status = look_again(work, &options, first, area, error);
         if (status < RUN_BAD_ARGUMENTS) {
             status = compare(first, &area->result);
             *work->result = *first;
@@ -84,6 +85,39 @@ run_child_judge(RunBody *work, GError **error)
     }
     crash_box_free(work->box);
     return status;
+}
+
+/* Repeats the run @first for its last events and steps. If that goes wrong
+ * while the nodes show their state, it is repeated without. */
+static int
+look_again(RunBody *work, RunOptions *options, const RunResult *first,
+           Area *area, GError **error)
+{
+    const RunBody before = *work;
+    g_autoptr(GError) wrong = NULL;
+
+    options->tail = run_files_tail(first);
+    if (!work->scenario->expect.commands && !options->trace_steps) {
+        options->trace_steps = true;
+        options->steps_from = run_files_steps_from(
+            first->events, first->virtual_ns, first->virtual_ns);
+    }
+    if (options->trace_steps) {
+        int status = look(work, options, area, &wrong);
+
+        if (work->interrupted ||
+            (status < RUN_BAD_ARGUMENTS &&
+             digest_equal(first->digest, area->result.digest) &&
+             first->violation_count == area->result.violation_count)) {
+            if (wrong != NULL) {
+                g_propagate_error(error, g_steal_pointer(&wrong));
+            }
+            return status;
+        }
+        *work = before;
+        options->steps_lack_state = true;
+    }
+    return look(work, options, area, error);
 }
 
 /* Runs in a child process. If a node crashes that process, repeats the run, so

@@ -47,6 +47,10 @@ run_engine_body(void *data)
             run_observer_plugin ? run_observer_plugin->carrier : NULL,
         .traces_calls = options->trace_text || options->trace_binary ||
                         options->print_trace,
+        .inspects = (options->trace_steps || options->state_out != NULL) &&
+                    !options->steps_lack_state &&
+                    !work->scenario->expect.commands,
+        .inspects_from = options->steps_from,
         .lists_points = options->lists_points,
         .reads_requests = options->reads_requests,
         .thread_begin = work->box != NULL ? note_thread : NULL,

@@ -13,6 +13,7 @@
 #include "sim/trace/trace.h"
 #include "sim/trace/trace_perfetto.h"
 #include "sim/trace/trace_shiviz.h"
+#include "sim/trace/trace_steps.h"
 #include "sim/util/json_read.h"
 #include "sim/util/json_text.h"
 
@@ -34,6 +35,7 @@ struct RunFiles {
     Trace *text, *binary, *tail;
     RunTail wanted;        /* its `more` counts down */
     RecentRecords *recent; /* or NULL */
+    TraceSteps *steps;
     TracePerfetto *perfetto;
     TraceShiviz *shiviz;
     Capture *pcap, *pcapng;
@@ -48,6 +50,7 @@ static const struct {
     {offsetof(RunOptions, trace_binary), "trace.sbt.zst"},
     {offsetof(RunOptions, trace_perfetto), "trace.perfetto-trace"},
     {offsetof(RunOptions, trace_shiviz), "trace.shiviz"},
+    {offsetof(RunOptions, trace_steps), TRACE_STEPS_FILE},
     {offsetof(RunOptions, capture_pcap), "capture.pcap"},
     {offsetof(RunOptions, capture_pcapng), "capture.pcapng"},
 };
@@ -70,7 +73,8 @@ run_files_asked(const RunOptions *options)
 {
     return options->trace_text || options->trace_binary ||
            options->trace_perfetto || options->trace_shiviz ||
-           options->capture_pcap || options->capture_pcapng;
+           options->trace_steps || options->capture_pcap ||
+           options->capture_pcapng;
 }
 
 void
@@ -139,6 +143,9 @@ run_files_see(RunFiles *files, const Record *record)
     if (files->recent != NULL) {
         recent_records_add(files->recent, record);
     }
+    if (files->steps != NULL) {
+        trace_steps_observe(files->steps, record);
+    }
     if (files->perfetto != NULL) {
         trace_perfetto_observe(files->perfetto, record);
     }
@@ -183,6 +190,15 @@ run_files_tail(const RunResult *result)
     return (RunTail){.from = until > part ? until - part : 0,
                      .until = until,
                      .more = violation->onset[0] != '\0' ? TAIL_MORE : 0};
+}
+
+SimTime
+run_files_steps_from(uint64_t events, SimTime length, SimTime until)
+{
+    /* Twice the average time of the steps that are kept. */
+    SimTime part = length / MAX(events / (2 * TRACE_STEPS_MAX), 1);
+
+    return MIN(until, length) > part ? MIN(until, length) - part : 0;
 }
 
 bool
@@ -240,6 +256,10 @@ run_files_finish(RunFiles *files, const RunResult *result, const Charts *charts,
     if (files->tail != NULL) {
         good = trace_finish(files->tail, good ? error : NULL) && good;
     }
+    if (files->steps != NULL) {
+        good = good && trace_steps_write(files->steps, files->folder, error);
+        trace_steps_free(files->steps);
+    }
     if (files->perfetto != NULL) {
         for (unsigned i = 0;
              i < MIN(result->violation_count, RUN_VIOLATIONS_MAX); i++) {
@@ -291,10 +311,19 @@ run_files_new(const RunOptions *options, const Scenario *scenario,
     if (folder != NULL && scenario->expect.commands && files->tail == NULL) {
         files->recent = recent_records_new(RECENT_ROOM);
     }
-    files->none = files->text == NULL && files->binary == NULL &&
-                  files->recent == NULL && files->tail == NULL &&
-                  files->perfetto == NULL && files->shiviz == NULL &&
-                  files->pcap == NULL && files->pcapng == NULL;
+    if (folder != NULL && options->trace_steps) {
+        files->steps = trace_steps_new(
+            about, options->steps_from,
+            options->steps_lack_state
+                ? "The nodes' fields are missing, because the run differed or "
+                  "crashed while they were shown."
+                : NULL);
+    }
+    files->none = files->steps == NULL && files->text == NULL &&
+                  files->binary == NULL && files->recent == NULL &&
+                  files->tail == NULL && files->perfetto == NULL &&
+                  files->shiviz == NULL && files->pcap == NULL &&
+                  files->pcapng == NULL;
     return files;
 }
 

@@ -23,6 +23,9 @@ void run_files_print(FILE *stream, const RunOptions *options,
 void run_files_keep(const char *earlier, const char *folder);
 /* Chooses the events for last_events.txt of a violated run. */
 RunTail run_files_tail(const RunResult *result);
+/* Returns RunOptions.steps_from for the steps before @until, in a run that has
+ * so many @events and this @length. */
+SimTime run_files_steps_from(uint64_t events, SimTime length, SimTime until);
 /* Returns true if @folder has last_events.txt. A run with Linux programs writes
  * it from recent_records.h. Other runs have to be repeated for it. */
 bool run_files_have_tail(const char *folder);

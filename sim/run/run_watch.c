@@ -9,6 +9,7 @@
 #include <stdio.h>
 
 #include "sim/carriers/diversion.h"
+#include "sim/trace/host_states.h"
 
 /* Lines are printed in pieces of this size. If the process crashes, the rest is
  * lost and must be printed by the repeated run. */
@@ -21,6 +22,7 @@ struct RunWatch {
     GString *pending;
     Situation *situation;
     LastSteps *steps;
+    HostStates *states; /* or NULL */
     bool described;
     uint64_t *printed;
     uint64_t first; /* first record to print */
@@ -59,6 +61,9 @@ run_watch_see(RunWatch *watch, const Record *record, const Digest *digest)
     }
     if (event_at(record->event) > watch->options->situation_at) {
         situation_hold(watch->situation);
+    }
+    if (watch->states != NULL) {
+        host_states_observe(watch->states, record, NULL, NULL);
     }
     last_step_observe(watch->steps, record);
     situation_observe(watch->situation, record, watch->lines);
@@ -117,6 +122,12 @@ flush(RunWatch *watch)
     g_string_truncate(watch->pending, 0);
 }
 
+static void
+print_value(void *out, NodeId host, const char *name, const char *value)
+{
+    fprintf(out, "%u\t%s\t%s\n", host, name, value);
+}
+
 void
 run_watch_finish(RunWatch *watch, RunResult *result)
 {
@@ -131,6 +142,11 @@ run_watch_finish(RunWatch *watch, RunResult *result)
         last_step_find(watch->steps, watch->options->step_node,
                        watch->options->step_suspect, watch->options->stop_at);
     last_step_free(watch->steps);
+    if (watch->states != NULL) {
+        host_states_each(watch->states, print_value, watch->options->state_out);
+        (void)fflush(watch->options->state_out);
+        host_states_free(watch->states);
+    }
     situation_text(watch->situation, result->situation);
     situation_free(watch->situation);
     trace_text_free(watch->text);
@@ -156,6 +172,7 @@ run_watch_new(const RunOptions *options, const TraceAbout *about,
     watch->pending = g_string_new(NULL);
     watch->situation = situation_new(about);
     watch->steps = last_step_new(about);
+    watch->states = options->state_out != NULL ? host_states_new() : NULL;
     watch->printed = printed;
     watch->first = *printed + 1;
     return watch;

@@ -238,6 +238,7 @@ no_files(RunOptions *options)
 {
     options->trace_text = options->trace_binary = false;
     options->trace_perfetto = options->trace_shiviz = false;
+    options->trace_steps = false;
     options->capture_pcap = options->capture_pcapng = false;
 }
 

@@ -219,7 +219,7 @@ found sense 4 of metric 'x'|.metrics = n, .metric_meanings = x|static const char
 found a wrong title of metric 'x'|.metrics = n, .metric_meanings = x|static const char *const n[] = {"x", 0}; static NodeMetric x[] = {{"x", "a\tb"}, {0}};
 found more than 14 situations|.situations = x|static const char *const x[] = {"", "", "", "", "", "", "", "", "", "", "", "", "", "", "", 0};
 found client program 'kv', which exists already|.clients = x|static NodeClient x[] = {{"kv"}, {0}};
-client program 'x' is not for ABI 3, or lacks make|.clients = x|static NodeClient x[] = {{"x"}, {0}};
+client program 'x' is not for ABI 4, or lacks make|.clients = x|static NodeClient x[] = {{"x"}, {0}};
 found client program 'x' twice|.clients = x|static void *m(const NodeSetup *s, char *e, size_t n) { return 0; } static void s(void *n, const Input *i, struct Effects *fx) {} static void f(void *n) {} static NodeProgram p = {NODE_ABI, "x", "", m, s, f}; static NodeClient x[] = {{"x", &p}, {"x", &p}, {0}};
 found number 5 of operation 'x', expected 128 to 255|.operations = x|static NodeOperation x[] = {{"x", 5}, {0}};
 operations 'x' and 'y' have the same number 128|.operations = x|static NodeOperation x[] = {{"x", 128}, {"y", 128}, {0}};

@@ -12,6 +12,7 @@
 #define NONE        UINT32_MAX
 #define BUCKETS_MIN 64u
 #define SMALL_MAX   256u
+#define KEYS_SHOWN  100u
 #define ITEM_HEAD   8u /* bytes before key and value in a picture */
 
 typedef struct Item {
@@ -483,4 +484,22 @@ kv_free(Kv *kv)
     g_free(kv->buckets);
     g_free(kv->items);
     g_free(kv);
+}
+
+void
+kv_inspect(const void *data, NodeInspector *out)
+{
+    const Kv *kv = data;
+
+    inspect_field(out, "keys", "%u", kv->count);
+    for (uint32_t i = 0; kv->count <= KEYS_SHOWN && i < kv->count; i++) {
+        Slice key = kv->items[i].key, value = kv->items[i].value;
+        char name[48];
+
+        (void)snprintf(name, sizeof name, "\"%.*s\"", (int)MIN(key.size, 40),
+                       (const char *)key.data);
+        inspect_named_row(
+            out, "key", name, "%.*s, %zu bytes", (int)MIN(value.size, 10),
+            value.size > 0 ? (const char *)value.data : "", value.size);
+    }
 }

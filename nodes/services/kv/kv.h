@@ -8,6 +8,7 @@
 #ifndef SEEDBED_KV_H
 #define SEEDBED_KV_H
 
+#include "nodes/inspect.h"
 #include "nodes/services/kv/kv_wire.h"
 #include "nodes/service/service_wire.h"
 
@@ -37,5 +38,7 @@ bool kv_restore(Kv *kv, Slice bytes);
 /* Returns a hash of all keys and values. Their order does not matter. Computes
  * only what has changed since the last call. */
 uint64_t kv_digest(Kv *kv);
+/* An InspectFunction; @data is a Kv. It shows the keys if they are few. */
+void kv_inspect(const void *data, NodeInspector *out);
 
 #endif

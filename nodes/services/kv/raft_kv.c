@@ -112,6 +112,7 @@ const Service raft_kv_service = {
     .frozen_free = frozen_free,
     .restore = restore,
     .rewind = service_rewind_nothing,
+    .inspect = kv_inspect,
 };
 
 static const char *

@@ -40,7 +40,7 @@ verify a --out ''|seedbed verify: --out: found '', expected a folder
 run a --bug no-such-bug|seedbed run: --bug: found 'no-such-bug', expected a name listed by `seedbed bugs`
 verify|seedbed verify: found 0 operands, expected: seedbed verify SCENARIO
 verify a --workers none|seedbed verify: --workers: found 'none', expected 1 to 64
-verify a --trace colour|seedbed verify: --trace: found 'colour', expected text, binary, perfetto or shiviz
+verify a --trace colour|seedbed verify: --trace: found 'colour', expected text, binary, perfetto, shiviz or steps
 verify a --no-out|seedbed verify: --no-out: found it, expected nothing: verify writes no folder without --out, --trace or --capture
 replay|seedbed replay: found 0 operands, expected: seedbed replay DIR
 replay absent|seedbed replay: absent: found no folder, expected a run folder

@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The part of the page in which a cursor moves through the steps of the run.
+ * report_steps.js does the work. */
+#ifndef SEEDBED_REPORT_STEPS_H
+#define SEEDBED_REPORT_STEPS_H
+
+#include "sim/report/report_data.h"
+
+/* Appends nothing if @folder has no TRACE_STEPS_FILE. @replay is the command
+ * for a replay. */
+void report_steps(GString *out, const ReportData *data, const char *folder,
+                  const char *replay);
+
+#endif
