@@ -26,9 +26,11 @@ report_steps(GString *out, const ReportData *data, const char *folder,
     }
     coded = g_base64_encode((const guchar *)g_mapped_file_get_contents(file),
                             g_mapped_file_get_length(file));
-    html_printf(
-        out, "<section id=\"steps\" data-replay=\"%s\" data-violation=\"%s\" ",
-        replay, json_read_text(violation, "message"));
+    g_string_append(out, "<section id=\"steps\" data-replay=\"");
+    html_text(out, replay);
+    g_string_append(out, "\" data-violation=\"");
+    html_text(out, json_read_text(violation, "message"));
+    g_string_append(out, "\" ");
     g_string_append_printf(
         out,
         "data-nodes=\"%u\" data-node=\"%" G_GUINT64_FORMAT

@@ -47,7 +47,7 @@
     const parts = [];
     let from = 0;
     for (const found of text.matchAll(SUBJECT)) {
-      if (/^(to|from|of|at|in|after|and|by|than|is|not|was|with|for) /.test(found[0])) continue;
+      if (/^(to|from|of|at|in|after|and|by|than|is|not|was|with|for|but) /.test(found[0])) continue;
       parts.push(text.slice(from, found.index), link(found[0], () => go(cursor, `find:${found[0]}`), "the steps that mention it"));
       from = found.index + found[0].length;
     }
@@ -89,15 +89,15 @@
   function summary(place) {
     const step = steps[place], got = step.lines.find(line => / < /.test(line));
     const changes = step.ends ? [] : step.changes.filter(({name}) => name[0] === "f");
-    return [got ? brief(got).slice(0, 70) : [], changes.slice(0, 6).map(history => run.changeText(history, place)),
+    return [got ? brief(got).slice(0, changes.length > 0 ? 40 : 90) : [], changes.slice(0, 6).map(history => run.changeText(history, place)),
             step.lines.filter(line => line !== got && !/ > timer | ! durable /.test(line)).slice(0, 5).map(brief)].flat().join("  |  ");
   }
 
   function row({place, text}) {
     const step = steps[place], words = text ?? summary(place);
     const element = make("div", `${place === cursor ? "now" : ""} ${step.host === 0 || step.ends ? "world" : ""}`,
-      make("span", "number", step.number), make("span", "time", step.time.slice(0, -3)),
-      make("span", "host", hostName(step.host)), words);
+      make("span", "number", step.number), " ", make("span", "time", step.time.slice(0, -3)), " ",
+      make("span", "host", hostName(step.host)), " ", words);
     element.title = words;
     element.onclick = () => go(place);
     return element;
@@ -143,7 +143,10 @@
       make("h3", "", step.number === 0 ? "Before the first step that is kept" : `Step ${step.number} at ${step.time} s, ${hostName(step.host)}`),
       make("p", "note", ...steps[cause].number === step.cause ? ["Caused by ", stepLink(cause), ` of ${hostName(steps[cause].host)}. `] : [],
            ...effects.length > 0 ? ["Leads to", ...effects] : []),
-      make("pre", "lines", ...step.lines.flatMap(line => [...withSubjects(line), "\n"])),
+      make("pre", "lines", ...step.lines.flatMap(line => {
+        const sign = Math.max(line.search(/ [<>*!|] /), 0);
+        return [line.slice(0, sign), ...withSubjects(line.slice(sign)), "\n"];
+      })),
       step.clock !== "-" && step.host <= nodeCount ? make("p", "note", "In gdb: ", make("code", "", command)) : "",
     ];
   }

@@ -37,7 +37,7 @@ class SteppedRun {
   }
 
   addStep([number, host, time, clock, cause]) {
-    const step = {number: Number(number), host: Number(host), time, clock, cause: Number(cause),
+    const step = {number: Number(number), host: Number(host), time, clock, cause: number - cause,
                   lines: [], changes: []};
     if (clock !== "-") {
       if (!this.ofHost.has(step.host)) this.ofHost.set(step.host, []);

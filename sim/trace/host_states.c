@@ -310,19 +310,22 @@ host_states_observe(HostStates *states, const Record *record,
                     HostStateVisit *changed, void *user)
 {
     NodeId id = event_cell(record->event);
+    /* A timer ends when it is due, unless the step sets it again. */
+    bool ends = record->input != NULL && record->input->kind == INPUT_TIMER;
 
     states->step = record->number;
     states->changed = changed;
     states->user = user;
-    if (record->input != NULL && record->input->kind == INPUT_TIMER) {
-        set_timer(states, id, record->input->timer.id, SIM_NEVER);
-    }
     for (unsigned i = 0; record->fx != NULL && i < record->fx->count; i++) {
         const Effect *effect = &record->fx->items[i];
 
         if (effect->kind == EFFECT_TIMER) {
             set_timer(states, id, effect->timer.id, effect->timer.at);
+            ends = ends && effect->timer.id != record->input->timer.id;
         }
+    }
+    if (ends) {
+        set_timer(states, id, record->input->timer.id, SIM_NEVER);
     }
     if (record->state.data != NULL) {
         take_fields(states, id, record->state);

@@ -7,6 +7,7 @@
 
 #include "nodes/hash.h"
 #include "sim/trace/host_states.h"
+#include "sim/util/mask.h"
 #include "sim/util/whole_file.h"
 
 /* A step keeps so many of its first lines, and of its last. A recovery may have
@@ -116,7 +117,7 @@ put_head(TraceSteps *steps, const Record *record)
                            record->input ? (double)record->input->now / 1e9
                                          : 0);
     g_string_append_printf(steps->step, cause != 0 ? " %" PRIu64 "\n" : " -\n",
-                           cause);
+                           record->number - cause);
 }
 
 static void
@@ -135,7 +136,15 @@ put_lines(TraceSteps *steps, const Record *record)
 
         if (words != NULL &&
             (number < LINES_KEPT || number + LINES_KEPT >= count)) {
-            g_string_append_len(steps->step, words + 1, end - words);
+            /* The link to a message's arrival tells its delay, too. */
+            const char *delay = g_strrstr_len(words, end - words, "; at +");
+            const char *cut =
+                delay != NULL && !memchr(delay, ',', (size_t)(end - delay))
+                    ? delay
+                    : end;
+
+            g_string_append_len(steps->step, words + 1, cut - words - 1);
+            g_string_append_c(steps->step, '\n');
         } else if (number == LINES_KEPT) {
             g_string_append_printf(steps->step, " ... %u more lines\n",
                                    count - 2 * LINES_KEPT);
@@ -229,18 +238,21 @@ trace_steps_write(TraceSteps *steps, const char *folder, GError **error)
 {
     g_autofree char *path = g_build_filename(folder, TRACE_STEPS_FILE, NULL);
     g_autoptr(GZlibCompressor) gzip =
-        g_zlib_compressor_new(G_ZLIB_COMPRESSOR_FORMAT_GZIP, 4);
+        g_zlib_compressor_new(G_ZLIB_COMPRESSOR_FORMAT_GZIP, 6);
     g_autoptr(GOutputStream) memory = g_memory_output_stream_new_resizable();
     g_autoptr(GOutputStream) out =
         g_converter_output_stream_new(memory, G_CONVERTER(gzip));
     g_autofree char *first = beginning(steps);
-    g_autoptr(GString) text = g_string_new(first);
+    GString *text = g_string_new(first);
+    g_autofree char *masked = NULL;
     WholeFile *file;
 
     for (const GList *at = steps->kept.head; at != NULL; at = at->next) {
         g_string_append(text, at->data);
     }
-    if (!g_output_stream_write_all(out, text->str, text->len, NULL, NULL,
+    /* The page gets the file as it is. */
+    masked = mask_text(g_string_free(text, FALSE));
+    if (!g_output_stream_write_all(out, masked, strlen(masked), NULL, NULL,
                                    error) ||
         !g_output_stream_close(out, NULL, error) ||
         (file = whole_file_new(path, error)) == NULL) {

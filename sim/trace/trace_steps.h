@@ -4,8 +4,9 @@
  *
  *     #STEP HOST TIME CLOCK CAUSE   begins a step. TIME is the true time and
  *                                   CLOCK that of the host, in seconds. CAUSE
- *                                   is the step that sent the message, set the
- *                                   timer or asked the disk. Unknown is "-".
+ *                                   counts the steps since the one that sent the
+ *                                   message, set the timer or asked the disk.
+ *                                   An unknown value is "-".
  *      LINE                         a line of the text trace, without its time
  *     =HOST NAME<tab>VALUE          a value of host_states.h changes
  *     -HOST NAME                    it ends

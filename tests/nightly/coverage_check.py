@@ -51,6 +51,8 @@ def describe(counts: collections.Counter[str]) -> str:
 def main(counts_path: str, list_path: str) -> int:
     with open(counts_path, encoding="utf-8") as file:
         functions = [one for source in json.load(file)["files"] for one in functions_of(source)]
+    # These only show a node's state, in the repetition of a failed run.
+    functions = [one for one in functions if "inspect" not in one.name]
     with open(list_path, encoding="utf-8") as file:
         patterns = [word for line in file for word in line.split("#")[0].split()]
     sums: dict[str, collections.Counter[str]] = collections.defaultdict(collections.Counter)

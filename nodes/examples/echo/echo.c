@@ -21,6 +21,7 @@
 #include <string.h>
 
 #include "nodes/effects.h"
+#include "nodes/inspect.h"
 #include "nodes/probes.h"
 
 enum { TIMER_GREET = 1 };
@@ -114,6 +115,16 @@ step(void *node, const Input *input, Effects *fx)
     }
 }
 
+/* The page of a failed run shows these fields after each step. */
+static void
+inspect(const void *data, NodeInspector *out)
+{
+    const Echo *echo = data;
+
+    inspect_field(out, "ready", "%s", echo->ready ? "yes" : "no");
+    inspect_field(out, "count", "%llu", (unsigned long long)echo->count);
+}
+
 static void *
 make(const NodeSetup *setup, char *error, size_t error_size)
 {
@@ -121,6 +132,7 @@ make(const NodeSetup *setup, char *error, size_t error_size)
 
     (void)error, (void)error_size; /* echo has no configuration */
     echo->next = setup->self % setup->node_count + 1;
+    inspect_add(setup, inspect, echo);
     return echo;
 }
 
