@@ -34,12 +34,12 @@ libnodes_a_SOURCES += %D%/text_start.h
 lib_LIBRARIES += libseedbed-node.a
 libseedbed_node_a_SOURCES = \
 	%D%/bytes.c %D%/client_loop.c %D%/config.c %D%/effects.c \
-	%D%/client_loop_settings.c %D%/packed.c %D%/quantity.c
+	%D%/client_loop_settings.c %D%/frame.c %D%/hash.c %D%/packed.c %D%/quantity.c
 nobase_pkginclude_HEADERS = \
 	%D%/buggify.h %D%/bytes.h %D%/client.h %D%/client_loop.h \
 	%D%/config.h %D%/dice.h %D%/effects.h %D%/node.h %D%/node_set.h \
 	%D%/node_companion.h %D%/quantity.h %D%/probes.h %D%/probes.def \
-	%D%/permit.h
+	%D%/frame.h %D%/hash.h %D%/permit.h
 pkgconfigdir = $(libdir)/pkgconfig
 pkgconfig_DATA = %D%/seedbed.pc
 

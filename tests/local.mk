@@ -191,6 +191,8 @@ installcheck-local: %D%/sim/carriers/test_cluster_process %D%/sim/carriers/bad_n
 	CC="$(CC)" CFLAGS="$(SANITIZE_CFLAGS)" srcdir=$(srcdir) \
 	  $(srcdir)/%D%/nodes/broker/library/test_examples.sh "$(DESTDIR)" \
 	  $(bindir) $(libdir) $(mandir)
+	CC="$(CC)" CFLAGS="$(SANITIZE_CFLAGS)" $(srcdir)/%D%/packaging/link_headers.sh \
+	  "$(DESTDIR)" $(pkgconfigdir) $(pkgincludedir)
 	sh $(srcdir)/%D%/test_install.sh $(DESTDIR)$(bindir) \
 	  $(DESTDIR)$(pkgdatadir) $(DESTDIR)$(mandir)
 	rm -rf installed

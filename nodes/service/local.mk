@@ -29,7 +29,7 @@ libnodes_a_SOURCES += %D%/service_words.h
 # names are hidden, so a shared object never calls the Raft of its host.
 lib_LIBRARIES += libseedbed-service.a
 libseedbed_service_a_SOURCES = \
-	nodes/bugs.c nodes/frame.c nodes/hash.c nodes/member.c nodes/packed.c \
+	nodes/bugs.c nodes/member.c nodes/packed.c \
 	nodes/raft/raft.c nodes/raft/raft_election.c \
 	nodes/raft/raft_follower.c nodes/raft/raft_install.c nodes/raft/raft_idle.c \
 	nodes/raft/raft_invariants.c \
@@ -49,7 +49,7 @@ libseedbed_service_a_SOURCES = \
 	%D%/service_server.c %D%/service_sessions.c %D%/service_settings.c \
 	%D%/service_permit.c %D%/service_steady.c %D%/service_wire.c
 nobase_pkginclude_HEADERS += \
-	nodes/frame.h nodes/hash.h %D%/service.h %D%/service_client.h \
+	%D%/service.h %D%/service_client.h \
 	%D%/service_lead.h %D%/service_wire.h %D%/service_words.h
 pkgconfig_DATA += %D%/seedbed-service.pc
 

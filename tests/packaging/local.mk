@@ -5,6 +5,7 @@ SLOW_TESTS += %D%/test_completions.sh
 SHELL_TESTS += %D%/test_depends.sh
 SHELL_TESTS += %D%/test_moved.sh
 EXTRA_DIST += %D%/github.sh %D%/github_steps.py %D%/use_tarball.sh
+EXTRA_DIST += %D%/link_headers.sh
 EXTRA_DIST += %D%/press_tab.zsh %D%/build_debian.sh %D%/use_debian.sh \
 	%D%/demo_debian.sh
 
