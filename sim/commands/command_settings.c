@@ -163,17 +163,21 @@ add_user(GPtrArray *settings, const ScenarioCommand *command, char **variables)
     return variables;
 }
 
-/* Takes @variables, and returns them with those of Antithesis. */
+/* Takes @variables, and returns them with those of Antithesis. Assertions are
+ * read even without the rest of the interface, so that no false one passes. */
 static char **
 add_antithesis(GPtrArray *settings, const Scenario *scenario, NodeId id,
                char **variables)
 {
-    static const char *const own[][2] = {
-        {"ANTITHESIS_OUTPUT_DIR", MAILBOX_SDK_FOLDER},
-        {"ANTITHESIS_SDK_LOCAL_OUTPUT", MAILBOX_SDK_FOLDER "/sdk.jsonl"},
-        {"ANTITHESIS_STOP_FAULTS", MAILBOX_SDK_STOP_FAULTS}};
+    bool whole = scenario_command_has_antithesis(scenario);
 
-    if (!scenario_command_has_antithesis(scenario)) {
+    if (g_strcmp0(scenario->antithesis, "false") != 0) {
+        variables = g_environ_setenv(variables, "ANTITHESIS_OUTPUT_DIR",
+                                     MAILBOX_SDK_FOLDER, whole);
+        variables = g_environ_setenv(variables, "ANTITHESIS_SDK_LOCAL_OUTPUT",
+                                     MAILBOX_SDK_FOLDER "/sdk.jsonl", whole);
+    }
+    if (!whole) {
         return variables;
     }
     kernel_settings_antithesis(settings);
@@ -192,10 +196,8 @@ add_antithesis(GPtrArray *settings, const Scenario *scenario, NodeId id,
             kernel_settings_template_first(settings);
         }
     }
-    for (unsigned i = 0; i < G_N_ELEMENTS(own); i++) {
-        variables = g_environ_setenv(variables, own[i][0], own[i][1], TRUE);
-    }
-    return variables;
+    return g_environ_setenv(variables, "ANTITHESIS_STOP_FAULTS",
+                            MAILBOX_SDK_STOP_FAULTS, TRUE);
 }
 
 GPtrArray *

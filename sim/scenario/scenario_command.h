@@ -50,7 +50,8 @@ ScenarioCommand *scenario_command_at(const Scenario *scenario, unsigned number);
 const char *scenario_command_find(char **list, const char *name);
 /* Compiles a pattern of ScenarioCommand.log. Returns NULL if it is wrong. */
 GRegex *scenario_command_pattern(const char *pattern, GError **error);
-/* Returns true if Linux programs get the interface of Antithesis. */
+/* Returns true if Linux programs get the whole interface of Antithesis.
+ * Otherwise they get only its assertions, unless the key is false. */
 bool scenario_command_has_antithesis(const Scenario *scenario);
 
 #endif

@@ -89,13 +89,13 @@ sdk_files_start(void)
 {
     const mode_t mode = S_IFREG | 0666;
 
-    if (!settings_antithesis()) {
-        return;
-    }
     filesystem_add_fixed(MAILBOX_SDK_FOLDER, VOLUME_MEMORY,
                          S_IFDIR | S_ISVTX | 0777);
     filesystem_add_fixed(VOIDSTAR_LINES, VOLUME_MEMORY, mode)->sink =
         take_lines;
+    if (!settings_antithesis()) {
+        return;
+    }
     filesystem_add_fixed(VOIDSTAR_QUIET, VOLUME_MEMORY, mode)->sink =
         take_quiet;
     add_library(MAILBOX_SDK_STOP_FAULTS);

@@ -4,8 +4,8 @@
 #ifndef SEEDBED_SDK_FILES_H
 #define SEEDBED_SDK_FILES_H
 
-/* Adds them if the setting "antithesis" is there. Call it after
- * filesystem_start(). */
+/* Adds the file for assertions, and the other files if the setting
+ * "antithesis" is there. Call it after filesystem_start(). */
 void sdk_files_start(void);
 
 #endif

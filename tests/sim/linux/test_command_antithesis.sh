@@ -48,7 +48,14 @@ drawn=$(grep -o 'drew .*' run/output.txt)
 run 0 --seed 2
 printed_times 0 "$drawn"
 echo '[ ! -e /usr/lib/libvoidstar.so ] && ! env | grep ANTI' |
-    client 0 --set antithesis=null
+    client 0 --set antithesis=false
+
+# Without the key and without an image, there are only the assertions.
+echo 'state always true lost false' | client 1 --set antithesis=null
+says 'property at .*: lost'
+echo 'echo {broken >>$ANTITHESIS_SDK_LOCAL_OUTPUT' | client 2 --set antithesis=null
+echo '[ ! -e /usr/lib/libvoidstar.so ] && [ $ANTITHESIS_OUTPUT_DIR = own ]' |
+    client 0 --set antithesis=null --set clients.0.variables.ANTITHESIS_OUTPUT_DIR=own
 
 echo 'state always true "Sum: 42" false' | client 1
 says 'property at .*: Sum: 42: \{"n":7,"sum":null,"u":"18446744073709551615"\}'
