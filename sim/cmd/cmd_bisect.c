@@ -43,8 +43,8 @@ cmd_bisect(int argc, char **argv)
                        entries, NULL, 2, 2, operands, &status)) {
         return status;
     }
-    a = run_folder_load(operands[0], NULL, &error);
-    b = a != NULL ? run_folder_load(operands[1], NULL, &error) : NULL;
+    a = run_folder_load_for_trace(operands[0], &error);
+    b = a != NULL ? run_folder_load_for_trace(operands[1], &error) : NULL;
     if (b != NULL) {
         outcome = bisect_folders(a, b, words, &place, &error);
     }

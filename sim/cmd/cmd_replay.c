@@ -26,6 +26,7 @@
 #include "sim/util/json_text.h"
 #include "sim/util/one_line.h"
 #include "sim/util/shell_word.h"
+#include "sim/util/whole_dir.h"
 
 typedef struct ReplayOptions {
     char *until, *gdb, *attach, *exec, *copy, *limit, *out; /* owned */
@@ -45,11 +46,15 @@ typedef struct Replay {
     ReplayVisit visit;
     bool cut; /* stopped before its end, by --until or in gdb */
     bool same;
-    FILE *out; /* for everything but --json */
+    WholeDir *pending; /* holds traces and captures during the run; or NULL */
+    GString *paths;    /* of those files afterwards, one in each line */
+    FILE *out;         /* for everything but --json */
 } Replay;
 
 static RunFolder *load(const char *path, const char *program);
 static int replay_folder(Replay *replay, SimTime until);
+static bool begin_files(Replay *replay);
+static bool finish_files(Replay *replay);
 static bool judge_options(const ReplayOptions *given, SimTime *until);
 static bool find_node(const RunFolder *folder, const char *option,
                       const char *text, NodeId *node);
@@ -137,13 +142,65 @@ cmd_replay(int argc, char **argv)
     if (!command_viewers("replay", traces, captures, &replay->options)) {
         return RUN_BAD_ARGUMENTS;
     }
-    replay->options.files = folder->path;
     replay->given = &given;
     replay->gdb.attach = given.attach;
     replay->folder = replay->gdb.folder = replay->visit.folder = folder;
     replay->out =
         given.print_trace || replay->visit.host != 0 ? stderr : stdout;
-    return replay_folder(replay, until);
+    replay->paths = g_string_new(NULL);
+    status =
+        begin_files(replay) ? replay_folder(replay, until) : RUN_BAD_ARGUMENTS;
+    whole_dir_free(replay->pending);
+    g_string_free(replay->paths, TRUE);
+    return status;
+}
+
+/* Only the end of a replay shows whether its traces and captures are those of
+ * the stored run. Until then, they are in a temporary folder. Returns false
+ * after one line if that cannot be made. */
+static bool
+begin_files(Replay *replay)
+{
+    g_autofree char *path =
+        g_build_filename(replay->folder->path, RUN_FILES_REPLAYED ".new", NULL);
+    g_autoptr(GError) error = NULL;
+
+    replay->options.files = replay->folder->path;
+    if (!run_files_asked(&replay->options)) {
+        return true;
+    }
+    replay->pending = whole_dir_new(path, "run.json", &error);
+    if (replay->pending == NULL) {
+        command_complain("replay", "%s", error->message);
+        return false;
+    }
+    replay->options.files = whole_dir_path(replay->pending);
+    return true;
+}
+
+/* Moves the traces and captures to their places. Returns false after one line
+ * if that fails. */
+static bool
+finish_files(Replay *replay)
+{
+    const RunFolder *folder = replay->folder;
+    bool changed = !run_folder_own_build(folder) || folder->program != NULL ||
+                   folder->host_changed || folder->scenario_edited ||
+                   folder->plan_edited;
+    /* A replay that is cut may have diverged since its last checkpoint. */
+    RunFilesStanding standing = !replay->same || (changed && replay->cut)
+                                    ? RUN_FILES_OTHER
+                                : changed ? RUN_FILES_ALIKE
+                                          : RUN_FILES_SAME;
+    g_autoptr(GError) error = NULL;
+
+    if (replay->pending != NULL &&
+        !run_files_move(&replay->options, folder->path, standing, replay->paths,
+                        &error)) {
+        command_complain("replay", "%s", error->message);
+        return false;
+    }
+    return true;
 }
 
 static void
@@ -219,11 +276,15 @@ replay_folder(Replay *replay, SimTime until)
         return status;
     }
     if (replay->result.print_error != 0) {
+        g_clear_pointer(&replay->pending, whole_dir_free);
         return cannot_print(replay->result.print_error);
     }
     until = given->attach != NULL ? SIM_NEVER : until;
     replay->cut = until < replay->folder->virtual_ns;
     replay->same = run_folder_is_same(replay->folder, &replay->result, until);
+    if (!finish_files(replay)) {
+        return RUN_INTERNAL;
+    }
     if (visits) {
         if (!replay->same) {
             say_difference(replay);
@@ -530,12 +591,12 @@ say_end(const Replay *replay)
     if (result->unknown[0] != '\0') {
         fprintf(replay->out, "%s\n", result->unknown);
     }
+    fputs(replay->paths->str, replay->out);
     if (!replay->same) {
         say_difference(replay);
         return;
     }
     digest_text(result->digest, digest);
-    run_files_print(replay->out, &replay->options, replay->folder->path);
     fprintf(replay->out, "the same%s: %s, %" PRIu64 " event%s, ",
             replay->cut ? " so far" : "", words[result->verdict],
             result->events, result->events == 1 ? "" : "s");

@@ -475,6 +475,7 @@ trace_of(const RunFolder *folder, char name, char *scratch, GString *out,
     if (!digest_equal(result->digest, folder->digest)) {
         g_string_append_printf(out, "%s: the repeated run has another digest\n",
                                folder->path);
+        return NULL;
     }
     return g_build_filename(place, "trace.sbt.zst", NULL);
 }

@@ -55,7 +55,7 @@ BisectOutcome bisect_traces(const char *a, const char *b, GString *out,
                             BisectPlace *place, GError **error);
 /* Compares two run folders: first their digests, then their checkpoints, then
  * their traces. If a folder has no trace, its run is repeated, provided that
- * this program made it. */
+ * this program made it. A repetition with another digest is not compared. */
 BisectOutcome bisect_folders(const RunFolder *a, const RunFolder *b,
                              GString *out, BisectPlace *place, GError **error);
 

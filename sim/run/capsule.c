@@ -9,6 +9,7 @@
 
 #include "sim/metrics/charts/charts.h"
 #include "sim/report/report.h"
+#include "sim/run/run_files.h"
 #include "sim/run/run_host_files.h"
 #include "sim/run/stored_code.h"
 #include "sim/scenario/hook_names.h"
@@ -366,6 +367,7 @@ capsule_made(const char *name)
     }
     if (strcmp(name, REPORT_MESSAGES_FILE) == 0 ||
         strcmp(name, GIT_IGNORE_FILE) == 0 ||
+        strcmp(name, RUN_FILES_REPLAYED) == 0 ||
         strcmp(name, HOST_FILES_NAMES) == 0 ||
         strcmp(name, HOST_FILES_CACHES) == 0 ||
         strcmp(name, KNOWN_FAILURES_FILE) == 0 ||

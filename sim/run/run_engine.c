@@ -344,9 +344,12 @@ see(void *data, const Record *record)
     run_watch_describe(here->watch, run_observer_checks(here->observer),
                        record);
     more = run_observer_see(here->observer, record);
-    return run_watch_see(here->watch, record,
-                         run_observer_digest(here->observer)) &&
-           more;
+    more &=
+        run_watch_see(here->watch, record, run_observer_digest(here->observer));
+    if (run_watch_diverged(here->watch)) {
+        run_observer_cut(here->observer);
+    }
+    return more;
 }
 
 /* If the parent is killed, this process gets a signal and removes the

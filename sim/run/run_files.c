@@ -4,6 +4,7 @@
 #include "sim/run/run_files.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -73,14 +74,35 @@ run_files_asked(const RunOptions *options)
            options->capture_pcap || options->capture_pcapng;
 }
 
-void
-run_files_print(FILE *stream, const RunOptions *options, const char *folder)
+bool
+run_files_move(const RunOptions *options, const char *folder,
+               RunFilesStanding standing, GString *paths, GError **error)
 {
+    g_autofree char *apart = g_build_filename(folder, RUN_FILES_REPLAYED, NULL);
+
+    g_assert(options->files != NULL);
     for (unsigned i = 0; i < G_N_ELEMENTS(forms); i++) {
-        if (G_STRUCT_MEMBER(bool, options, forms[i].asked)) {
-            fprintf(stream, "%s/%s\n", folder, forms[i].name);
+        const char *name = forms[i].name;
+        g_autofree char *from = g_build_filename(options->files, name, NULL);
+        g_autofree char *to = g_build_filename(folder, name, NULL);
+
+        if (access(from, F_OK) != 0) {
+            continue;
         }
+        if (standing == RUN_FILES_OTHER ||
+            (standing == RUN_FILES_ALIKE && access(to, F_OK) == 0)) {
+            (void)g_mkdir_with_parents(apart, 0777); /* rename() reports it */
+            g_free(to);
+            to = g_build_filename(apart, name, NULL);
+        }
+        if (rename(from, to) != 0) {
+            g_set_error(error, RUN_ERROR, 0, "cannot write %s: %s", to,
+                        g_strerror(errno));
+            return false;
+        }
+        g_string_append_printf(paths, "%s\n", to);
     }
+    return true;
 }
 
 void

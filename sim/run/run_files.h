@@ -4,20 +4,29 @@
 #ifndef SEEDBED_RUN_FILES_H
 #define SEEDBED_RUN_FILES_H
 
-#include <stdio.h>
-
 #include "sim/metrics/charts/charts.h"
 #include "sim/run/run.h"
 #include "sim/trace/trace_text.h"
 
+#define RUN_FILES_REPLAYED "replayed"
+
 typedef struct RunFiles RunFiles;
+
+/* How the files of a replay relate to the stored run. */
+typedef enum RunFilesStanding {
+    RUN_FILES_SAME,  /* same run and build: they replace the folder's files */
+    RUN_FILES_ALIKE, /* same digest, other build: they fill gaps only */
+    RUN_FILES_OTHER, /* perhaps another run: they stay apart */
+} RunFilesStanding;
 
 /* Returns true if a run with @options writes any of them. */
 bool run_files_asked(const RunOptions *options);
-/* Prints the paths of the files that a run with @options writes to @folder, one
- * in each line. */
-void run_files_print(FILE *stream, const RunOptions *options,
-                     const char *folder);
+/* Moves the files of a replay from @options->files into the run folder @folder.
+ * Those that @standing does not allow there go into its subfolder
+ * RUN_FILES_REPLAYED. Appends a line with each new path to @paths. On an error,
+ * returns false and sets @error. */
+bool run_files_move(const RunOptions *options, const char *folder,
+                    RunFilesStanding standing, GString *paths, GError **error);
 /* Gives the new run folder @folder the traces and captures that only @earlier
  * has, if both folders are of the same run and build. */
 void run_files_keep(const char *earlier, const char *folder);

@@ -29,8 +29,10 @@ static bool read_object(RunFolder *folder, JsonNode *object,
 static bool read_bugs(RunFolder *folder, JsonNode *object);
 static void read_hashes(RunFolder *folder, JsonNode *object);
 static uint64_t hash_member(JsonNode *object, const char *name);
+static RunFolder *load(const char *path, const char *program, bool for_trace,
+                       GError **error);
 static bool find_code(RunFolder *folder, const Scenario *scenario,
-                      const char *program, GError **error);
+                      const char *program, bool exact, GError **error);
 static void find_group(RunFolder *folder, const Scenario *scenario,
                        unsigned index, const char *program, bool exact);
 static void find_upgrade(RunFolder *folder, const Scenario *scenario,
@@ -86,6 +88,18 @@ run_folder_read(const char *path, GError **error)
 RunFolder *
 run_folder_load(const char *path, const char *program, GError **error)
 {
+    return load(path, program, false, error);
+}
+
+RunFolder *
+run_folder_load_for_trace(const char *path, GError **error)
+{
+    return load(path, NULL, true, error);
+}
+
+static RunFolder *
+load(const char *path, const char *program, bool for_trace, GError **error)
+{
     g_autoptr(RunFolder) folder = run_folder_read(path, error);
     Scenario *scenario;
 
@@ -107,7 +121,8 @@ run_folder_load(const char *path, const char *program, GError **error)
      * stored traces can be read without them. Repeating the run reports it. */
     scenario = run_folder_scenario(folder, NULL);
     if (scenario != NULL) {
-        bool found = find_code(folder, scenario, program, error);
+        bool found = find_code(folder, scenario, program,
+                               for_trace && folder->trace_path == NULL, error);
 
         scenario_free(scenario);
         if (!found) {
@@ -123,18 +138,19 @@ run_folder_load(const char *path, const char *program, GError **error)
     return g_steal_pointer(&folder);
 }
 
-/* Returns false if @program fits no group of nodes, or several. */
+/* Returns false if @program fits no group of nodes, or several. With @exact,
+ * copies replace all files that have changed since the run. */
 static bool
 find_code(RunFolder *folder, const Scenario *scenario, const char *program,
-          GError **error)
+          bool exact, GError **error)
 {
     StoredCode *code = &folder->code;
     StoredCodePart chosen = program != NULL
                                 ? part_for(folder, scenario, program)
                                 : STORED_CODE_PARTS;
     const char *replaced = NULL;
-    bool exact = false; /* all parts are to be as they were */
 
+    g_assert(!exact || program == NULL);
     if (program != NULL && chosen == STORED_CODE_PARTS) {
         g_set_error(
             error, RUN_FOLDER_ERROR, 0,

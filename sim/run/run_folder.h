@@ -55,6 +55,9 @@ RunFolder *run_folder_read(const char *path, GError **error);
  * start the command again (stored_files_use_libraries()). */
 RunFolder *run_folder_load(const char *path, const char *program,
                            GError **error);
+/* Like run_folder_load(), for a caller that needs the original run's trace. If
+ * the folder has none, its copies replace programs that were rebuilt. */
+RunFolder *run_folder_load_for_trace(const char *path, GError **error);
 /* Loads the scenario of @folder, with the files that repeat the run. The caller
  * owns it. On an error, returns NULL and sets @error. */
 Scenario *run_folder_scenario(const RunFolder *folder, GError **error);

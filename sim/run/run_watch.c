@@ -72,6 +72,12 @@ run_watch_see(RunWatch *watch, const Record *record, const Digest *digest)
     return compare(watch, digest);
 }
 
+bool
+run_watch_diverged(const RunWatch *watch)
+{
+    return watch->difference.found;
+}
+
 /* If the original run has a checkpoint here, compares the digests. */
 static bool
 compare(RunWatch *watch, const Digest *digest)

@@ -24,6 +24,8 @@ void run_watch_describe(RunWatch *watch, const Checks *checks,
 /* Call it after run_observer_see() for the same @record. @digest includes it.
  * Returns false if the run differs from the original and must stop. */
 bool run_watch_see(RunWatch *watch, const Record *record, const Digest *digest);
+/* Returns true if a checkpoint has differed from that of the original run. */
+bool run_watch_diverged(const RunWatch *watch);
 /* Adds its results to @result and frees @watch, which may be NULL. */
 void run_watch_finish(RunWatch *watch, RunResult *result);
 

@@ -135,6 +135,15 @@ says "^  $seedbed run elsewhere/scenario.yaml --seed 7 --plan elsewhere/plan.yam
 expect 1 "$seedbed" replay elsewhere --json
 json same=false difference.after_event=4096 difference.by_event=8192
 
+# A replay that stops at a difference judges no bound of the whole run.
+expect 0 "$seedbed" run "$scenarios/raft-partition.yaml" --seed 7 --out bound \
+    --set 'duration=12 s' --set 'expect={criteria: [messages_sent >= 3000]}'
+sed -i '1s/ [0-9a-f]\{32\}$/ 00000000000000000000000000000000/' bound/digest.ckpt
+expect 1 "$seedbed" replay bound --trace text
+says '^DIFFERENT: this run diverges'
+says_not '>= 3000'
+says '^bound/replayed/trace.txt$'
+
 # The seed of another run: the digest does not fit.
 cp -r run edited
 sed -i 's/"seed" : "7"/"seed" : "8"/' edited/run.json

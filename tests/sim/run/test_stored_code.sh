@@ -59,6 +59,37 @@ says '^The likely reason: the program of the nodes has changed'
 [ ! -s stderr ] || fail "a warning about no copy: $(cat stderr)"
 expect 0 "$seedbed" run stuck/scenario.yaml --plan stuck/plan.yaml --out fixed
 cmp mine/node.so fixed/program/node.so || fail "another build shares the copy"
+
+# bisect repeats each run with the build that made it.
+for pair in 'stuck fixed' 'fixed stuck'; do
+    # shellcheck disable=SC2086  # two folders
+    expect 1 "$seedbed" bisect $pair
+    says 'alike; event [0-9]+ at .* differs'
+    warns program stuck/program/node.so
+done
+cp -R stuck bare
+rm -r bare/program
+expect 1 "$seedbed" bisect bare fixed
+says '^bare: the repeated run has another digest'
+says '^the runs begin to differ between event'
+
+# The traces of the new build stay apart from those of the stored run.
+expect 1 "$seedbed" replay stuck --program stuck/program/node.so --trace text
+says '^stuck/trace.txt$'
+cp stuck/trace.txt evidence
+expect 1 "$seedbed" replay stuck --trace text --capture pcap
+says '^stuck/replayed/trace.txt$'
+expect 0 "$seedbed" replay stuck --trace text --capture pcap --until 1ms
+cmp evidence stuck/trace.txt || fail "the new build has replaced the trace"
+[ "$(echo stuck/capture* stuck/replayed*/*)" = \
+    'stuck/capture* stuck/replayed/capture.pcap stuck/replayed/trace.txt' ] ||
+    fail "$(ls -R stuck)"
+# Another build with the same digest adds files, but replaces none.
+{ cat stuck/program/node.so && echo; } >alike.so
+expect 1 "$seedbed" replay stuck --program ./alike.so --trace text --capture pcap
+says '^stuck/replayed/trace.txt$'
+says '^stuck/capture.pcap$'
+
 expect 254 "$seedbed" replay stuck --program none.so
 complains "seedbed replay: --program: found 'none.so', expected the file of a \
 shared object or an executable"
