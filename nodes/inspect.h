@@ -8,7 +8,7 @@
  *         const Server *server = data;
  *
  *         inspect_field(out, "view", "%u", server->view);
- *         inspect_time(out, "lease ends", server->lease_end);
+ *         inspect_time(out, "lease ends", server->lease);
  *         for (NodeId id = 1; id <= server->node_count; id++) {
  *             inspect_row(out, "peer", id, "acked %u", server->acked[id]);
  *         }

@@ -591,7 +591,7 @@ cell_step(Cell *cell)
 }
 
 /* Moves the state of the program from its effects to the record. A program in
- * another process has registered nothing here, and has added the probe itself. */
+ * another process has added the probe itself. */
 static void
 take_state(Cell *cell)
 {

@@ -215,7 +215,7 @@ trace_steps_observe(TraceSteps *steps, const Record *record)
     }
 }
 
-/* Returns the lines before the first step that is kept. The caller owns them. */
+/* Returns the lines before the first kept step. The caller owns them. */
 static char *
 beginning(const TraceSteps *steps)
 {
