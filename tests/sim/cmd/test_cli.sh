@@ -45,8 +45,8 @@ verify a --no-out|seedbed verify: --no-out: found it, expected nothing: verify w
 replay|seedbed replay: found 0 operands, expected: seedbed replay DIR
 replay absent|seedbed replay: absent: found no folder, expected a run folder
 replay full|seedbed replay: full: found no run.json in it, expected a run folder
-replay run --until soon|seedbed replay: --until: found 'soon', expected a time such as "5.2 s" or 5.204000512
-replay run --until ''|seedbed replay: --until: found '', expected a time such as "5.2 s" or 5.204000512
+replay run --until soon|seedbed replay: --until: found 'soon', expected a time such as "5.2 s" or 5.204000512, or a step such as step:120
+replay run --until ''|seedbed replay: --until: found '', expected a time such as "5.2 s" or 5.204000512, or a step such as step:120
 replay run --gdb zero|seedbed replay: --gdb: found 'zero', expected a node such as 2 or GROUP:2
 replay run --gdb 0|seedbed replay: --gdb: found '0', expected a node such as 2 or GROUP:2
 replay run --quiet --gdb 6|seedbed replay: --gdb: found '6', expected a node from 1 to 5
