@@ -6,8 +6,8 @@ std = "lua54"
 read_globals = {
   "await", "background", "cancel", "chance", "choose", "config", "connect",
   "count", "disk", "duration", "eventually", "fact", "fault", "groups", "halt",
-  "listen", "mailbox", "me", "metric", "nodes", "now", "receive", "send", "sleep",
-  "spawn",
+  "inspect", "listen", "mailbox", "me", "metric", "nodes", "now", "receive",
+  "send", "sleep", "spawn",
   "at_end", "excuse", "excused", "invariant", "lacks_quorum", "latest", "on", -- of the observer
 }
 

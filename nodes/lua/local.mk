@@ -3,6 +3,7 @@ libnodes_a_SOURCES += %D%/sandbox.c %D%/sandbox.h %D%/sandbox_private.h
 libnodes_a_SOURCES += %D%/sandbox_library.c %D%/sandbox_math.c
 libnodes_a_SOURCES += %D%/sandbox_order.c %D%/sandbox_source.c
 libnodes_a_SOURCES += %D%/sandbox_patterns.c %D%/sandbox_nan.c
+libnodes_a_SOURCES += %D%/sandbox_inspect.c
 # It defines functions of the C library. Link-time optimisation adds calls to
 # those after the linker has chosen its objects.
 %D%/sandbox_nan.$(OBJEXT): LTO =

@@ -30,6 +30,7 @@ typedef struct Sandbox {
     void *spares[SPARE_SIZES]; /* lists; a block begins with the next one */
     size_t spare_bytes;
     bool seeded;
+    bool inspecting, inspect_exhausted;
     char exhausted[256];
 } Sandbox;
 
@@ -322,6 +323,56 @@ sandbox_begin_turn(lua_State *lua, Dice dice)
     sandbox->dice = dice;
     sandbox->draws = 0;
     sandbox->instructions = 0;
+}
+
+bool
+sandbox_is_inspecting(lua_State *lua)
+{
+    return sandbox_of(lua)->inspecting;
+}
+
+/* The count hook of a new coroutine leaves that of the script as it is. */
+static int
+inspect_in_coroutine(lua_State *lua)
+{
+    lua_State *thread = lua_newthread(lua);
+
+    lua_sethook(thread, hook, LUA_MASKCOUNT, HOOK_INSTRUCTIONS);
+    lua_insert(lua, 1);
+    lua_xmove(lua, thread, 2);
+    if (lua_pcall(thread, 1, 0, 0) == LUA_OK) {
+        return 0;
+    }
+    lua_xmove(thread, lua, 1);
+    return 1;
+}
+
+bool
+sandbox_inspect_call(lua_State *lua, lua_CFunction function, void *data)
+{
+    Sandbox *sandbox = sandbox_of(lua);
+    const Sandbox before = *sandbox;
+
+    if (sandbox->inspect_exhausted) {
+        return false;
+    }
+    sandbox->inspecting = true;
+    sandbox->instructions = SANDBOX_INSTRUCTIONS_MAX - SANDBOX_INSPECT_MAX;
+    sandbox->refused = 0;
+    sandbox->exhausted[0] = '\0';
+    lua_pushcfunction(lua, inspect_in_coroutine);
+    lua_pushcfunction(lua, function);
+    lua_pushlightuserdata(lua, data);
+    (void)lua_pcall(lua, 2, LUA_MULTRET, 0);
+    sandbox->inspect_exhausted = sandbox_exhausted(lua) != NULL;
+    if (sandbox->inspect_exhausted) {
+        lua_gc(lua, LUA_GCCOLLECT);
+    }
+    sandbox->inspecting = false;
+    sandbox->instructions = before.instructions;
+    sandbox->refused = before.refused;
+    memcpy(sandbox->exhausted, before.exhausted, sizeof before.exhausted);
+    return !sandbox->inspect_exhausted;
 }
 
 uint64_t

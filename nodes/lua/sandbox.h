@@ -15,9 +15,10 @@
 #include <lauxlib.h>
 #include <lua.h>
 
-#include "nodes/node.h"
+#include "nodes/inspect.h"
 
 #define SANDBOX_INSTRUCTIONS_MAX 100000000u    /* of one turn */
+#define SANDBOX_INSPECT_MAX      1000000u      /* instructions of inspect() */
 #define SANDBOX_BYTES_MAX        (256u << 20u) /* the usual limit */
 
 /* Returns an interpreter that holds at most @bytes_max. The caller owns it. */
@@ -71,5 +72,11 @@ const char *sandbox_show(lua_State *lua, int index);
  * Unlike luaL_traceback(), it depends on the order of no table. */
 void sandbox_push_traceback(lua_State *lua, lua_State *thread,
                             const char *message, int level);
+
+/* Call it between turns. Calls the function with the @reference in the
+ * registry, and shows the table that it returns, or its error. The next turn is
+ * not affected, unless the function changes the script's variables. A function
+ * that reaches a limit is not called again. */
+void sandbox_inspect(lua_State *lua, int reference, NodeInspector *out);
 
 #endif

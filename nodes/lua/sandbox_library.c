@@ -36,7 +36,7 @@ shown_number(lua_State *lua, int index)
     lua_pushvalue(lua, index);
     lua_rawget(lua, numbers);
     number = lua_tointeger(lua, -1);
-    if (number == 0) {
+    if (number == 0 && !sandbox_is_inspecting(lua)) {
         lua_getfield(lua, numbers, "count");
         number = lua_tointeger(lua, -1) + 1;
         lua_pushinteger(lua, number);

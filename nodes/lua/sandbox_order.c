@@ -107,6 +107,30 @@ sandbox_push_keys(lua_State *lua, int index)
     lua_pop(lua, 2);
 }
 
+int
+sandbox_inspect_pairs(lua_State *lua, int index, int *places, int most)
+{
+    int first = lua_gettop(lua) + 1, count = 0;
+    Key *keys;
+
+    for (lua_pushnil(lua); lua_next(lua, index); lua_pushvalue(lua, -2)) {
+        luaL_checkstack(lua, LUA_MINSTACK, NULL);
+        if (count++ == most) {
+            return -1;
+        }
+    }
+    keys = g_newa(Key, (size_t)count + 1);
+    for (int i = 0; i < count; i++) {
+        keys[i] = key_at(lua, first + 2 * i);
+        keys[i].place = first + 2 * i;
+    }
+    g_qsort_with_data(keys, count, sizeof *keys, compare_keys, NULL);
+    for (int i = 0; i < count; i++) {
+        places[i] = (int)keys[i].place;
+    }
+    return count;
+}
+
 /* A walk is a function with these upvalues. */
 #define WALK_TABLE lua_upvalueindex(1)
 #define WALK_KEYS  lua_upvalueindex(2)
@@ -285,6 +309,8 @@ sandbox_order_open(lua_State *lua)
     lua_pushnil(lua);
     lua_pushnil(lua);
     lua_pushcclosure(lua, next, 3);
+    lua_pushvalue(lua, -1);
+    lua_setfield(lua, LUA_REGISTRYINDEX, SANDBOX_NEXT);
     lua_setglobal(lua, "next");
     lua_getglobal(lua, "table");
     lua_pushcfunction(lua, sort);

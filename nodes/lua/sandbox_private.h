@@ -5,11 +5,25 @@
 
 #include "nodes/lua/sandbox.h"
 
+/* The name of next() in the registry. Its upvalues hold its last walk. */
+#define SANDBOX_NEXT "sandbox.next"
+
 /* Returns the number of the table, function, coroutine or userdata at @index.
  * They are numbered from 1 as they are made. Built-in functions have 0. */
 uint64_t sandbox_serial(lua_State *lua, int index);
 /* Counts @count instructions. Raises an error if a limit is reached. */
 void sandbox_charge(lua_State *lua, uint64_t count);
+
+/* Calls @function with the light userdata @data in a new coroutine, with its
+ * own count of instructions. If it raises an error, pushes that. Returns false
+ * if it has reached a limit, now or in an earlier call. */
+bool sandbox_inspect_call(lua_State *lua, lua_CFunction function, void *data);
+/* Returns true during sandbox_inspect_call(). */
+bool sandbox_is_inspecting(lua_State *lua);
+/* Pushes each key of the table at @index, and its value above it. Stores the
+ * stack indexes of the keys in @places, in the order of pairs(). Returns their
+ * count, or -1 if there are more than @most. It calls no metamethod. */
+int sandbox_inspect_pairs(lua_State *lua, int index, int *places, int most);
 
 /* Each of these puts its functions into the global tables. The first one calls
  * the others. */

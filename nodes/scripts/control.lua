@@ -401,3 +401,5 @@ function core.handlers.start(script)
     return script()
   end)
 end
+
+inspect = core.inspect

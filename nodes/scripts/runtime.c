@@ -38,7 +38,7 @@ runtime_config(lua_State *lua)
 const Input *
 runtime_input(lua_State *lua)
 {
-    g_assert(runtime_of(lua)->input != NULL);
+    runtime_refuse_inspect(lua);
     return runtime_of(lua)->input;
 }
 
@@ -103,6 +103,7 @@ runtime_claim(lua_State *lua, const RuntimeProtocol *protocol)
 {
     RuntimeClaim claim = {.protocol = *protocol};
 
+    runtime_refuse_inspect(lua);
     g_assert(protocol->channel >= 1 && protocol->channel <= CHANNEL_MAX);
     g_assert(find_claim(runtime_of(lua), protocol->channel) == NULL);
     g_array_append_val(runtime_of(lua)->claims, claim);
@@ -113,6 +114,7 @@ runtime_poke(lua_State *lua, Channel channel)
 {
     RuntimeClaim *claim = find_claim(runtime_of(lua), channel);
 
+    runtime_refuse_inspect(lua);
     g_assert(claim != NULL);
     claim->poked = true;
 }
@@ -344,6 +346,7 @@ runtime_step(void *node, const Input *input, Effects *fx)
         return;
     }
     runtime->input = input;
+    runtime->now = input->now;
     runtime->fx = fx;
     runtime->bytes = 0;
     sandbox_begin_turn(lua, input->dice);
@@ -362,6 +365,16 @@ runtime_step(void *node, const Input *input, Effects *fx)
     lua_settop(lua, 0);
     runtime->input = NULL;
     runtime->fx = NULL;
+}
+
+static void
+inspect(const void *data, NodeInspector *out)
+{
+    const Runtime *runtime = data;
+
+    if (runtime->inspected != 0) {
+        sandbox_inspect(runtime->lua, runtime->inspected, out);
+    }
 }
 
 void *
@@ -392,6 +405,7 @@ runtime_make(const NodeSetup *setup, void (*offer)(lua_State *lua), char *error,
     runtime->lua = sandbox_new(SANDBOX_BYTES_MAX);
     sandbox_set_owner(runtime->lua, runtime);
     runtime_tasks_init(runtime);
+    inspect_add(setup, inspect, runtime);
     return runtime;
 }
 

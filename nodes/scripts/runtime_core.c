@@ -23,7 +23,7 @@ effects_for(lua_State *lua, size_t size)
 {
     Runtime *runtime = runtime_of(lua);
 
-    g_assert(runtime->fx != NULL);
+    runtime_refuse_inspect(lua);
     runtime->bytes += size;
     if (runtime->fx->count >= RUNTIME_EFFECTS_MAX ||
         runtime->bytes > RUNTIME_BYTES_MAX) {
@@ -155,7 +155,7 @@ check_file(lua_State *lua, int index)
 static int
 now(lua_State *lua)
 {
-    lua_pushinteger(lua, (lua_Integer)runtime_input(lua)->now);
+    lua_pushinteger(lua, (lua_Integer)runtime_of(lua)->now);
     return 1;
 }
 
@@ -404,6 +404,23 @@ halt(lua_State *lua)
     return 0;
 }
 
+/* inspect(function) */
+static int
+inspect(lua_State *lua)
+{
+    Runtime *runtime = runtime_of(lua);
+
+    runtime_refuse_inspect(lua);
+    luaL_checktype(lua, 1, LUA_TFUNCTION);
+    lua_settop(lua, 1);
+    if (runtime->inspected == 0) {
+        runtime->inspected = luaL_ref(lua, LUA_REGISTRYINDEX);
+    } else {
+        lua_rawseti(lua, LUA_REGISTRYINDEX, runtime->inspected);
+    }
+    return 0;
+}
+
 static void
 set_number(lua_State *lua, const char *name, uint64_t value)
 {
@@ -457,6 +474,7 @@ runtime_core_open(lua_State *lua)
         {"sync", sync_file},
         {"read", read_file},
         {"halt", halt},
+        {"inspect", inspect},
         {NULL, NULL},
     };
     Runtime *runtime = runtime_of(lua);

@@ -34,6 +34,8 @@ typedef struct Runtime {
     uint64_t incarnation;
     Token last_token;
     void (*offer)(lua_State *lua);
+    int inspected; /* reference of the function given to inspect(), or 0 */
+    SimTime now;   /* Input.now of the current or last step */
     /* Of this step. */
     const Input *input;
     Effects *fx;
@@ -64,6 +66,16 @@ void runtime_fail(Runtime *runtime, lua_State *thread, const char *message,
 /* States PROBE_SCRIPT with a copy of @text. */
 void runtime_state(Runtime *runtime, ProbeScript kind, uint64_t value,
                    const char *text);
+
+/* Raises an error if the caller is the function given to inspect(). */
+static inline void
+runtime_refuse_inspect(lua_State *lua)
+{
+    if (runtime_of(lua)->input == NULL) {
+        luaL_error(lua, "the function of inspect() may only read: it cannot "
+                        "send, write, print, wait or change tasks");
+    }
+}
 
 /* Opens the module "seedbed.core". */
 int runtime_core_open(lua_State *lua);

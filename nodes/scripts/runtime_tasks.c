@@ -102,6 +102,7 @@ check_running(lua_State *lua)
 {
     RuntimeTask *task = runtime_of(lua)->running;
 
+    runtime_refuse_inspect(lua);
     if (task == NULL || task->thread != lua || !lua_isyieldable(lua)) {
         luaL_error(lua, "cannot wait inside a coroutine or a function that "
                         "Lua's library calls; use spawn()");
@@ -271,6 +272,7 @@ start(lua_State *lua)
                          .count = count - 1};
     RuntimeTask *task;
 
+    runtime_refuse_inspect(lua);
     luaL_checktype(lua, 2, LUA_TFUNCTION);
     fresh.thread = lua_newthread(lua);
     if (!lua_checkstack(fresh.thread, count) || runtime->last_id == INT32_MAX) {
@@ -306,6 +308,7 @@ cancel(lua_State *lua)
     lua_Debug call;
     int status;
 
+    runtime_refuse_inspect(lua);
     if (task == NULL) {
         return 0;
     }
@@ -356,6 +359,7 @@ wake_with(lua_State *lua)
 {
     uint64_t ticket = (uint64_t)luaL_checkinteger(lua, 1);
 
+    runtime_refuse_inspect(lua);
     lua_pushboolean(lua, runtime_wake(lua, ticket, lua_gettop(lua) - 1));
     return 1;
 }
