@@ -17,6 +17,7 @@
 
 #include "nodes/broker/broker_packet.h"
 #include "nodes/broker/settings/broker_settings.h"
+#include "nodes/inspect.h"
 #include "nodes/permit.h"
 #include "nodes/tlv/tlv_policy.h"
 #include "nodes/broker/topics/journal_recovery.h"
@@ -393,5 +394,7 @@ void broker_tick(Broker *broker);
 bool broker_is_drained(const Broker *broker);
 /* Returns why the broker is not healthy, or NULL. */
 const char *broker_trouble(Broker *broker);
+/* An InspectFunction; @data is a Broker. */
+void broker_inspect(const void *data, NodeInspector *out);
 
 #endif

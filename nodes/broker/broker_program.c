@@ -360,6 +360,7 @@ make(const NodeSetup *setup, char *error, size_t error_size)
         destroy(broker);
         return NULL;
     }
+    inspect_add(setup, broker_inspect, broker);
     if (setup->services != NULL) {
         g_snprintf(setup->services, NODE_SERVICES_SIZE, "%d", SERVICE_BROKER);
     }

@@ -321,3 +321,18 @@ broker_settle_take_back(BrokerClient *client)
     }
     return true;
 }
+
+void
+broker_settle_inspect(const BrokerClient *client, GString *text)
+{
+    GTreeNode *at = g_tree_node_first(client->subscription->held);
+
+    for (unsigned i = 0; at != NULL && i < 4; i++, at = g_tree_node_next(at)) {
+        const Held *held = ladder_item(at);
+
+        g_string_append_printf(text, ", offset %" PRIu64 "..%" PRIu64 " of %s",
+                               held->run.offset, held->run.end - 1,
+                               held->group->topic->stored->name);
+    }
+    g_string_append(text, at != NULL ? ", ..." : "");
+}

@@ -24,5 +24,7 @@ bool broker_settle_take_back(BrokerClient *client);
 bool broker_settle_holds(const BrokerClient *client, const BrokerGroup *group);
 /* Forgets the messages of @group that @client holds. */
 void broker_settle_drop(BrokerClient *client, const BrokerGroup *group);
+/* Appends the oldest messages that @client holds to @text. */
+void broker_settle_inspect(const BrokerClient *client, GString *text);
 
 #endif

@@ -9,6 +9,7 @@ libnodes_a_SOURCES += %D%/broker_dispatch.c %D%/broker_dispatch.h
 libnodes_a_SOURCES += %D%/broker_facts.c %D%/broker_facts.h
 libnodes_a_SOURCES += %D%/broker_group.c %D%/broker_group.h
 libnodes_a_SOURCES += %D%/broker_http.c %D%/broker_http.h
+libnodes_a_SOURCES += %D%/broker_inspect.c
 libnodes_a_SOURCES += %D%/broker_list.c %D%/broker_list.h
 libnodes_a_SOURCES += %D%/broker_metrics.c %D%/broker_metrics.h
 libnodes_a_SOURCES += %D%/broker_packet.c %D%/broker_packet.h

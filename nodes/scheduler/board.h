@@ -7,6 +7,7 @@
 #ifndef SEEDBED_BOARD_H
 #define SEEDBED_BOARD_H
 
+#include "nodes/inspect.h"
 #include "nodes/node_set.h"
 #include "nodes/scheduler/backlog.h"
 #include "nodes/scheduler/task_wire.h"
@@ -130,5 +131,8 @@ bool board_is_full(const Board *board);
 /* Returns true if @card is a cron that must make no task now: it has one in the
  * queue, and the tasks of all crons take half of the queue. */
 bool board_holds_cron(const Board *board, const Card *card);
+
+/* An InspectFunction; @data is a Board. */
+void board_inspect(const void *data, NodeInspector *out);
 
 #endif

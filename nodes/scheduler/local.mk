@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 libnodes_a_SOURCES += %D%/backfill.c %D%/backfill.h
 libnodes_a_SOURCES += %D%/backlog.c %D%/backlog.h
-libnodes_a_SOURCES += %D%/board.c %D%/board.h
+libnodes_a_SOURCES += %D%/board.c %D%/board.h %D%/board_inspect.c
 libnodes_a_SOURCES += %D%/cron.c %D%/cron.h
 libnodes_a_SOURCES += %D%/dispatch.c %D%/dispatch.h
 libnodes_a_SOURCES += %D%/fit.c %D%/fit.h

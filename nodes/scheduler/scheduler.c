@@ -219,4 +219,5 @@ const Service scheduler_service = {
     .lead = scheduler_lead,
     .steady = true,
     .rewind = rewind_crons,
+    .inspect = board_inspect,
 };

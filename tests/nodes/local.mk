@@ -10,6 +10,7 @@ UNIT_TESTS += %D%/test_script
 SHELL_TESTS += %D%/test_children.sh
 SHELL_TESTS += %D%/test_client_model.sh
 SHELL_TESTS += %D%/test_companion.sh
+SHELL_TESTS += %D%/test_inspect.sh
 SLOW_TESTS += %D%/test_other_raft.sh
 SHELL_TESTS += %D%/test_own_program.sh
 

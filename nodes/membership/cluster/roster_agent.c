@@ -285,6 +285,21 @@ destroy(void *self)
     g_free(agent);
 }
 
+static void
+inspect(const void *data, NodeInspector *out)
+{
+    const Agent *agent = data;
+
+    inspect_field(out, "agent", "%s%s, last answer from node %u",
+                  agent->member ? "a member" : "not a member",
+                  agent->stopping ? ", stopping" : "", agent->leader);
+    if (agent->attempts > 0) {
+        inspect_field(out, "agent asks", "%s since %.6f s, %u attempts",
+                      roster_wire_verbs[agent->verb],
+                      (double)agent->asked_at / 1e9, agent->attempts);
+    }
+}
+
 MemberProtocol
 roster_agent_new(const NodeSetup *setup, const RosterSettings *settings)
 {
@@ -294,6 +309,7 @@ roster_agent_new(const NodeSetup *setup, const RosterSettings *settings)
     agent->self = setup->self;
     agent->everybody.count = setup->node_count;
     agent->peers = setup->peers;
+    inspect_add(setup, inspect, agent);
     return (MemberProtocol){.name = "agent",
                             .channel = CHANNEL_AGENT,
                             .self = agent,

@@ -132,6 +132,7 @@ make(const NodeSetup *setup, char *error, size_t error_size)
     protocols[3] =
         executor_new(setup->self, &node->services, &settings->run_tasks);
     node->executor = protocols[3].self;
+    inspect_add(setup, executor_inspect, node->executor);
     node->member = member_new(protocols, G_N_ELEMENTS(protocols));
     return node;
 }

@@ -3,6 +3,7 @@
  * Raft's members follow the roster, and notices time-outs. */
 #include "nodes/membership/cluster/roster_service.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 #include "nodes/bugs.h"
@@ -340,6 +341,32 @@ from_backup(void *state, G_GNUC_UNUSED uint64_t gap)
     ((RosterState *)state)->roster = roster_new();
 }
 
+static void
+inspect(const void *data, NodeInspector *out)
+{
+    static const char *const roles[] = {"none", "learner", "voter"};
+    static const char *const views[] = {PROBE_VIEW_NAMES};
+    const Roster *roster = ((const RosterState *)data)->roster;
+
+    for (size_t i = 0; i < roster->n_members; i++) {
+        const RosterMember *member = roster->members[i];
+        SimTime deadline = roster_deadline(roster, member);
+
+        inspect_row(out, "member", member->node,
+                    "%s%s%s%s%s, raft %s, swim %s, incarnation %" PRIu64,
+                    roster_wire_statuses[member->status],
+                    member->offline ? ", offline" : "",
+                    member->draining ? ", draining" : "",
+                    member->cordoned ? ", cordoned" : "",
+                    member->unheard ? ", unheard" : "", roles[member->raft],
+                    views[member->swim], member->incarnation);
+        if (deadline != SIM_NEVER) {
+            inspect_row(out, "time-out of member", member->node,
+                        "steady time %" PRIu64 " ms", deadline / SIM_MS);
+        }
+    }
+}
+
 const Service roster_service = {
     .name = "cluster",
     .number = SERVICE_CLUSTER,
@@ -360,4 +387,5 @@ const Service roster_service = {
     .owns_members = true,
     .rewind = service_rewind_nothing,
     .outdated = outdated,
+    .inspect = inspect,
 };

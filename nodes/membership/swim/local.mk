@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 libnodes_a_SOURCES += %D%/swim.c %D%/swim.h %D%/swim_private.h
 libnodes_a_SOURCES += %D%/swim_exchange.c %D%/swim_gossip.c
+libnodes_a_SOURCES += %D%/swim_inspect.c
 libnodes_a_SOURCES += %D%/swim_limits.c %D%/swim_limits.h
 libnodes_a_SOURCES += %D%/swim_probe.c %D%/swim_table.c
 libnodes_a_SOURCES += %D%/swim_program.c %D%/swim_program.h

@@ -280,6 +280,7 @@ swim_new(const NodeSetup *setup, const SwimSettings *settings)
     for (unsigned i = 0; i < count; i++) {
         swim->round[i] = swim->lots[i] = (uint16_t)(i + 1);
     }
+    inspect_add(setup, swim_inspect, swim);
     return swim;
 }
 

@@ -5,6 +5,7 @@
 #define SEEDBED_SWIM_PRIVATE_H
 
 #include "nodes/bugs.h"
+#include "nodes/inspect.h"
 #include "nodes/membership/swim/swim.h"
 #include "nodes/membership/swim/swim_limits.h"
 #include "nodes/membership/swim/swim_wire.h"
@@ -161,5 +162,8 @@ void swim_exchange_reconnect(Swim *swim);
 void swim_exchange_note_alive(Swim *swim, NodeId node);
 void swim_exchange_recheck(Swim *swim);
 void swim_exchange_handle(Swim *swim, NodeId from, const SwimMessage *message);
+
+/* An InspectFunction; @data is a Swim. */
+void swim_inspect(const void *data, NodeInspector *out);
 
 #endif

@@ -3,6 +3,8 @@
  * with the board and the time. It has one timer. */
 #include "nodes/scheduler/executor/executor.h"
 
+#include <inttypes.h>
+
 #include "nodes/scheduler/executor/executor_attempt.h"
 #include "nodes/scheduler/executor/result_file.h"
 #include "nodes/scheduler/executor/unsent_results.h"
@@ -10,6 +12,8 @@
 
 /* How long a node that stops tries to report, after its last process. */
 #define FAREWELL (400 * SIM_MS)
+/* The most executions that executor_inspect() shows. */
+#define ROWS_MAX 100u
 
 struct Executor {
     const MemberProtocol *services;
@@ -198,6 +202,40 @@ executor_notice(Executor *executor, Effects *fx)
         effects_local(fx, CHANNEL_EXECUTOR, slice_of("", 0));
     }
     service_protocol_hurry(executor->services, &board->news, fx);
+}
+
+void
+executor_inspect(const void *data, NodeInspector *out)
+{
+    static const char *const phases[] = {"offered",    "claimed", "running",
+                                         "terminated", "killed",  "over"};
+    const Executor *executor = data;
+
+    inspect_field(out, "executor",
+                  "%" PRIu64 " slots used, %" PRIu64
+                  " results stored%s, %u reports from before the restart%s",
+                  executor->site.used.slots, executor->inbox.mark.result,
+                  executor->inbox.phase != INBOX_IDLE ? " (stores more)" : "",
+                  executor->outbox.reports.length,
+                  executor->site.stopping ? ", stopping" : "");
+    for (unsigned i = 0; i < MIN(executor->executions->len, ROWS_MAX); i++) {
+        const Execution *execution = executor->executions->pdata[i];
+        char name[64], detail[80] = "";
+
+        if (execution->phase == EXECUTION_OVER) {
+            g_snprintf(detail, sizeof detail,
+                       ", result not yet applied: cause %s, exit %d",
+                       task_wire_causes[execution->cause], execution->exit);
+        } else if (execution->phase >= EXECUTION_RUNNING &&
+                   execution->deadline != SIM_NEVER) {
+            g_snprintf(detail, sizeof detail, ", next signal at %.6f s",
+                       (double)execution->deadline / 1e9);
+        }
+        g_snprintf(name, sizeof name, "%" PRIu64 " with token %" PRIu64,
+                   execution->task, execution->token);
+        inspect_named_row(out, "process of task", name, "%s%s",
+                          phases[execution->phase], detail);
+    }
 }
 
 static void

@@ -4,6 +4,7 @@
 #ifndef SEEDBED_EXECUTOR_H
 #define SEEDBED_EXECUTOR_H
 
+#include "nodes/inspect.h"
 #include "nodes/member.h"
 
 typedef struct Executor Executor;
@@ -15,5 +16,7 @@ MemberProtocol executor_new(NodeId self, const MemberProtocol *services,
                             const bool *enabled);
 /* Call it at the end of each step of the services. */
 void executor_notice(Executor *executor, Effects *fx);
+/* An InspectFunction; @data is an Executor. */
+void executor_inspect(const void *data, NodeInspector *out);
 
 #endif
