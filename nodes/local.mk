@@ -18,7 +18,7 @@ libnodes_a_SOURCES += %D%/dice.h
 libnodes_a_SOURCES += %D%/effects.c %D%/effects.h
 libnodes_a_SOURCES += %D%/frame.c %D%/frame.h
 libnodes_a_SOURCES += %D%/hash.c %D%/hash.h
-libnodes_a_SOURCES += %D%/inspect.h %D%/leader_search.h
+libnodes_a_SOURCES += %D%/node_inspect.h %D%/leader_search.h
 libnodes_a_SOURCES += %D%/member.c %D%/member.h
 libnodes_a_SOURCES += %D%/node.h %D%/node_companion.h %D%/node_set.h
 libnodes_a_SOURCES += %D%/packed.c %D%/packed.h %D%/permit.h
@@ -38,7 +38,7 @@ libseedbed_node_a_SOURCES = \
 nobase_pkginclude_HEADERS = \
 	%D%/buggify.h %D%/bytes.h %D%/client.h %D%/client_loop.h \
 	%D%/config.h %D%/dice.h %D%/effects.h %D%/node.h %D%/node_set.h \
-	%D%/inspect.h \
+	%D%/node_inspect.h \
 	%D%/node_companion.h %D%/quantity.h %D%/probes.h %D%/probes.def \
 	%D%/frame.h %D%/hash.h %D%/permit.h
 pkgconfigdir = $(libdir)/pkgconfig

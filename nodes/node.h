@@ -11,10 +11,10 @@
  * writes that to output.txt in the run folder.
  *
  * This header is installed. Your own program needs node.h, effects.h, dice.h,
- * bytes.h and the library libseedbed-node.a; buggify.h, config.h, inspect.h,
- * quantity.h and probes.h are there if you want them. The example
- * nodes/examples/echo/echo.c is complete. node_companion.h tells the simulator
- * about your protocol. */
+ * bytes.h and the library libseedbed-node.a; buggify.h, config.h, quantity.h,
+ * node_inspect.h and probes.h are there if you want them.
+ * nodes/examples/echo/echo.c is a complete example. node_companion.h tells the
+ * simulator about your protocol. */
 #ifndef SEEDBED_NODE_H
 #define SEEDBED_NODE_H
 
@@ -380,8 +380,8 @@ typedef struct NodeSetup {
     /* Only for Seedbed's own libraries: what a live host shows on /metrics and
      * /health. It is NULL whenever @peers is. */
     struct Monitor *monitor;
-    /* For inspect_add() of inspect.h. NULL unless somebody wants to see the
-     * node's state. */
+    /* For inspect_add() of node_inspect.h. NULL unless somebody wants to see
+     * the node's state. */
     struct NodeInspector *inspector;
 } NodeSetup;
 

@@ -17,7 +17,7 @@
 
 #include "nodes/broker/broker_packet.h"
 #include "nodes/broker/settings/broker_settings.h"
-#include "nodes/inspect.h"
+#include "nodes/node_inspect.h"
 #include "nodes/permit.h"
 #include "nodes/tlv/tlv_policy.h"
 #include "nodes/broker/topics/journal_recovery.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Shows the topics, groups, producers and connections of a broker, see
- * nodes/inspect.h. */
+ * nodes/node_inspect.h. */
 #include "nodes/broker/broker_group.h"
 #include "nodes/broker/broker_settle.h"
 

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The host's side of nodes/inspect.h. It sends a node's state to the simulator
- * as a probe, which the engine takes out before anything else sees it. */
+/* The host's side of nodes/node_inspect.h. It sends a node's state to the
+ * simulator as a probe, which the engine takes out before anything sees it. */
 #ifndef SEEDBED_INSPECTOR_H
 #define SEEDBED_INSPECTOR_H
 
 #include "nodes/effects.h"
-#include "nodes/inspect.h"
+#include "nodes/node_inspect.h"
 
 /* Its payload has a line for each field: the name, a tab and the value. A tab
  * also separates the table of a row from its key. */

@@ -15,7 +15,7 @@
 #include <lauxlib.h>
 #include <lua.h>
 
-#include "nodes/inspect.h"
+#include "nodes/node_inspect.h"
 
 #define SANDBOX_INSTRUCTIONS_MAX 100000000u    /* of one turn */
 #define SANDBOX_INSPECT_MAX      1000000u      /* instructions of inspect() */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Shows a table of a script as fields and rows, see nodes/inspect.h. */
+/* Shows a table of a script as fields and rows, see nodes/node_inspect.h. */
 #include <glib.h>
 #include <math.h>
 

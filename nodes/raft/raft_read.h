@@ -21,7 +21,7 @@
 #ifndef SEEDBED_RAFT_READ_H
 #define SEEDBED_RAFT_READ_H
 
-#include "nodes/inspect.h"
+#include "nodes/node_inspect.h"
 #include "nodes/raft/raft.h"
 
 /* Begins a read. Returns its number: RaftMachine.read() is called when it may

@@ -7,7 +7,7 @@
 #ifndef SEEDBED_BOARD_H
 #define SEEDBED_BOARD_H
 
-#include "nodes/inspect.h"
+#include "nodes/node_inspect.h"
 #include "nodes/node_set.h"
 #include "nodes/scheduler/backlog.h"
 #include "nodes/scheduler/task_wire.h"

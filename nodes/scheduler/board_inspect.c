@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Shows the workers and tasks of a board, see nodes/inspect.h. */
+/* Shows the workers and tasks of a board, see nodes/node_inspect.h. */
 #include <inttypes.h>
 
 #include "nodes/scheduler/board.h"

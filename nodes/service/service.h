@@ -88,7 +88,7 @@
 #define SEEDBED_SERVICE_H
 
 #include "nodes/effects.h"
-#include "nodes/inspect.h"
+#include "nodes/node_inspect.h"
 #include "nodes/permit.h"
 #include "nodes/service/service_wire.h"
 
@@ -242,7 +242,7 @@ typedef struct Service {
      * and adds @gap to counters whose numbers must not be given out twice, such
      * as fencing tokens. May be NULL. */
     void (*from_backup)(void *state, uint64_t gap);
-    /* Shows the state, see nodes/inspect.h. May be NULL. */
+    /* Shows the state, see nodes/node_inspect.h. May be NULL. */
     InspectFunction *inspect;
 } Service;
 

@@ -6,7 +6,6 @@
   const section = document.getElementById("steps"), notes = document.getElementById("steps-notes");
   const about = section.dataset, nodeCount = Number(about.nodes);
   const ROWS_BEFORE = 120, ROWS_AFTER = 40, GAP_OPENS = 20, COLUMNS_MAX = 9, TABLE_ROWS = 12;
-  const SUBJECT = /\b[a-z_]{2,} [a-z]?\d+\b(?![.\d]*(?:ms|us|ns| s\b|\.\d))|"[^"]{1,40}"|\bm\d+\.\d+/g;
 
   let run;
   try {
@@ -20,6 +19,10 @@
     return;
   }
   const steps = run.steps, opened = new Set(), openTables = new Set();
+  // A subject is a row of a program's table, a word with a number, a text in quotes, or a message.
+  const tables = new Set([...run.values.keys()].map(name => /^f(\w+)\t/.exec(name)?.[1]).filter(Boolean));
+  const SUBJECT = new RegExp([...[...tables].map(table => `\\b${table} \\w+(?:[./-]\\w+)*`),
+                              /\b[a-z_]{2,} [a-z]?\d+\b(?![.\d]*(?:ms|us|ns| s\b|\.\d))|"[^"]{1,40}"|\bm\d+\.\d+/.source].join("|"), "g");
   let cursor = 0, list = null, listKey = "", showsAll = false;
 
   function make(tag, className, ...children) {
@@ -183,18 +186,18 @@
   // Returns the rows for the values of one kind. Of a table, only the rows that changed
   // last are shown, until it is opened.
   function valueRows(kind, columns) {
-    const tables = new Map();
+    const groups = new Map();
     for (const [name, hosts] of run.values) {
       if (name[0] !== kind) continue;
       const histories = columns.map(host => hosts.get(host)), values = histories.map(one => run.valueAt(one, cursor));
       const latest = Math.max(...histories.map(one => one?.places[lastUpTo(one.places, cursor)] ?? -1));
       const differs = values.some(value => value !== values[0]), table = name.split("\t", 1)[0];
       if (latest === cursor || values.some(value => value !== null) && (differs || showsAll || kind !== "f")) {
-        if (!tables.has(table)) tables.set(table, []);
-        tables.get(table).push({name, histories, latest});
+        if (!groups.has(table)) groups.set(table, []);
+        groups.get(table).push({name, histories, latest});
       }
     }
-    return [...tables].flatMap(([table, all]) => {
+    return [...groups].flatMap(([table, all]) => {
       const most = openTables.has(table) ? all.length : TABLE_ROWS;
       const kept = new Set([...all].sort((a, b) => b.latest - a.latest).slice(0, most));
       const shown = all.filter(one => kept.has(one)).sort((a, b) => a.name.localeCompare(b.name, "en", {numeric: true}));

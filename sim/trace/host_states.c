@@ -78,6 +78,8 @@ set(HostStates *states, NodeId id, const char *name, const char *text)
         return;
     }
     value->seen = states->step;
+    g_queue_unlink(&host->values, &value->link);
+    g_queue_push_tail_link(&host->values, &value->link);
     if (g_strcmp0(value->text, text) == 0) {
         return;
     }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Follows the state of each host through a run: the fields that its program
- * shows (nodes/inspect.h), its timers, and its writes that are not durable.
- * Host 0 has the faults in force. */
+ * shows (nodes/node_inspect.h), its timers, and its writes that are not
+ * durable. Host 0 has the faults in force. */
 #ifndef SEEDBED_HOST_STATES_H
 #define SEEDBED_HOST_STATES_H
 
@@ -25,7 +25,7 @@ void host_states_free(HostStates *states);
 /* Calls @changed, which may be NULL, for each change that @record makes. */
 void host_states_observe(HostStates *states, const Record *record,
                          HostStateVisit *changed, void *user);
-/* Visits all values, by host, and then in the order in which they began. */
+/* Visits all values, by host, and then in the order in which they were set. */
 void host_states_each(const HostStates *states, HostStateVisit *visit,
                       void *user);
 

@@ -21,7 +21,7 @@
 #include <string.h>
 
 #include "nodes/effects.h"
-#include "nodes/inspect.h"
+#include "nodes/node_inspect.h"
 #include "nodes/probes.h"
 
 enum { TIMER_GREET = 1 };

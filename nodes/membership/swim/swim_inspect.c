@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Shows the view of a member, see nodes/inspect.h. */
+/* Shows the view of a member, see nodes/node_inspect.h. */
 #include "nodes/membership/swim/swim_private.h"
 
 #define ROWS_MAX 100u

@@ -5,7 +5,7 @@
 #define SEEDBED_SWIM_PRIVATE_H
 
 #include "nodes/bugs.h"
-#include "nodes/inspect.h"
+#include "nodes/node_inspect.h"
 #include "nodes/membership/swim/swim.h"
 #include "nodes/membership/swim/swim_limits.h"
 #include "nodes/membership/swim/swim_wire.h"

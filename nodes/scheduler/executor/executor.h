@@ -4,7 +4,7 @@
 #ifndef SEEDBED_EXECUTOR_H
 #define SEEDBED_EXECUTOR_H
 
-#include "nodes/inspect.h"
+#include "nodes/node_inspect.h"
 #include "nodes/member.h"
 
 typedef struct Executor Executor;

@@ -8,7 +8,7 @@
 #ifndef SEEDBED_KV_H
 #define SEEDBED_KV_H
 
-#include "nodes/inspect.h"
+#include "nodes/node_inspect.h"
 #include "nodes/services/kv/kv_wire.h"
 #include "nodes/service/service_wire.h"
 

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "nodes/effects.h"
-#include "nodes/inspect.h"
+#include "nodes/node_inspect.h"
 
 typedef struct Counter {
     NodeId self;

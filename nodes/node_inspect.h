@@ -18,8 +18,8 @@
  *
  * The simulator calls the function after each step, but only while it repeats a
  * run for one of those two purposes. The function must change nothing. */
-#ifndef SEEDBED_INSPECT_H
-#define SEEDBED_INSPECT_H
+#ifndef SEEDBED_NODE_INSPECT_H
+#define SEEDBED_NODE_INSPECT_H
 
 #include <stdarg.h>
 #include <stdio.h>
