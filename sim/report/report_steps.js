@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The cursor through the steps: their list, the current step, and the state after it.
 // The address has the cursor and the list. Words of the run only become text nodes.
+/* global SteppedRun, lastUpTo */
 "use strict";
 (async () => {
   const section = document.getElementById("steps"), notes = document.getElementById("steps-notes");
@@ -11,7 +12,7 @@
   try {
     const coded = atob(document.getElementById("steps-data").textContent), bytes = new Uint8Array(coded.length);
     for (let i = 0; i < coded.length; i++) bytes[i] = coded.charCodeAt(i);
-    const plain = new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip"));
+    const plain = new Blob([bytes]).stream().pipeThrough(new window["DecompressionStream"]("gzip"));
     run = new SteppedRun(await new Response(plain).text(), nodeCount);
     if (run.steps.length === 0) throw new Error("there are none");
   } catch (error) {
@@ -23,7 +24,7 @@
   const tables = new Set([...run.values.keys()].map(name => /^f(\w+)\t/.exec(name)?.[1]).filter(Boolean));
   const SUBJECT = new RegExp([...[...tables].map(table => `\\b${table} \\w+(?:[./-]\\w+)*`),
                               /\b[a-z_]{2,} [a-z]?\d+\b(?![.\d]*(?:ms|us|ns| s\b|\.\d))|"[^"]{1,40}"|\bm\d+\.\d+/.source].join("|"), "g");
-  let cursor = 0, list = null, listKey = "", showsAll = false;
+  let cursor = 0, list = null, listKey = "", showsAll = nodeCount === 1;
 
   function make(tag, className, ...children) {
     const element = document.createElement(tag);
@@ -168,7 +169,7 @@
       if (name[0] === "f" && before !== after) {
         body.push(tableRow("td", historyLink(history, SteppedRun.label(name)), before ?? "", after ?? "(gone)"));
       } else if (name[0] === "w" && before !== null) {
-        body.unshift(tableRow("td", historyLink(history, `unsynced: ${name.slice(1)}`), before, after ?? "may be lost"));
+        body.unshift(tableRow("td", historyLink(history, `unsynced: ${name.slice(1)}`), before, after === null ? "may be lost" : "kept, because the machine went on"));
       }
     }
     const lost = steps[restart.end].lines.filter(line => / ! lost/.test(line) && line.includes(` ${host}`));
@@ -238,11 +239,12 @@
   const blamed = run.ofHost.get(Number(about.node)) || [], last = blamed[lastUpTo(blamed, latest)];
   const failure = last !== undefined && steps[last].time === steps[latest].time ? last : latest;
 
-  const moves = [["↑ row", "k", () => moveInList(-1)], ["↓ row", "j", () => moveInList(1)],
-                 ["← step", "h", () => go(cursor - 1)], ["→ step", "l", () => go(cursor + 1)], ["failure", "f", () => go(failure)]];
+  const moves = [{text: "↑ row", key: "k", action: () => moveInList(-1)}, {text: "↓ row", key: "j", action: () => moveInList(1)},
+                 {text: "← step", key: "h", action: () => go(cursor - 1)}, {text: "→ step", key: "l", action: () => go(cursor + 1)},
+                 {text: "failure", key: "f", action: () => go(failure)}];
   const search = Object.assign(make("input"), {type: "search", placeholder: "words, or a step's number"});
   search.onchange = () => /^\d+$/.test(search.value) ? go(run.placeOf(Number(search.value))) : go(cursor, search.value && `find:${search.value}`);
-  const buttons = moves.map(([text, key, action]) => Object.assign(make("button", "", text), {type: "button", title: `key ${key}`, onclick: action}));
+  const buttons = moves.map(({text, key, action}) => Object.assign(make("button", "", text), {type: "button", title: `key ${key}`, onclick: action}));
   const title = make("h3"), rows = make("div", "rows"), detail = make("div", "detail");
   if (steps[0].number === 0) {
     run.notes.push(`Only the steps from ${steps[1]?.number} on are kept. For earlier ones, run ${about.replay} ` +
@@ -252,7 +254,8 @@
   section.append(about.violation ? make("p", "violation", ...withSubjects(about.violation)) : "", make("div", "moves", ...buttons, search),
                  make("div", "panes", make("div", "", title, rows), detail));
   addEventListener("keydown", event => {
-    if (event.target.tagName !== "INPUT" && !event.ctrlKey && !event.metaKey && !event.altKey) moves.find(move => move[1] === event.key)?.[2]();
+    const isPlain = !(event.target instanceof HTMLInputElement) && !event.ctrlKey && !event.metaKey && !event.altKey;
+    if (isPlain) moves.find(move => move.key === event.key)?.action();
   });
   addEventListener("hashchange", follow);
   follow();

@@ -55,7 +55,7 @@ class SteppedRun {
     if (hosts === undefined) this.values.set(name, hosts = new Map());
     let history = hosts.get(host);
     if (history === undefined) hosts.set(host, history = {host, name, places: [], values: []});
-    if (history.places.at(-1) === place) {
+    if (history.places[history.places.length - 1] === place) {
       history.values[history.values.length - 1] = value;
     } else {
       history.places.push(place);
@@ -94,11 +94,11 @@ class SteppedRun {
     if (step.host > this.nodeCount) return shapes;
     for (const line of step.lines) {
       const words = / [>*] ([^\s:]+)/.exec(line);
-      if (words && !SteppedRun.ROUTINE.has(words[1]) && shapes.at(-1) !== words[1]) shapes.push(words[1]);
+      if (words && !SteppedRun.ROUTINE.has(words[1]) && shapes[shapes.length - 1] !== words[1]) shapes.push(words[1]);
     }
     for (const {name} of step.changes) {
       const shape = name[0] === "f" && "=" + name.split("\t", 1)[0];
-      if (shape && shapes.at(-1) !== shape) shapes.push(shape);
+      if (shape && shapes[shapes.length - 1] !== shape) shapes.push(shape);
     }
     return shapes;
   }

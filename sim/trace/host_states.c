@@ -235,8 +235,6 @@ settle_writes(HostStates *states, const Fact *fact)
                        ? named
                        : fact->value == FACT_CRASH_POWER) {
             g_array_remove_index(writes, i);
-        } else if (fact->kind == FACT_CRASH) {
-            write->token = 0;
         }
     }
 }
@@ -292,6 +290,10 @@ take_fact(HostStates *states, const Fact *fact)
         return;
     case FACT_DURABLE:
         settle_writes(states, fact);
+        break;
+    case FACT_RESTART:
+        /* After a kill, the host syncs all files before the program starts. */
+        g_array_set_size(host_of(states, fact->node)->writes, 0);
         break;
     case FACT_HALT:
         end_program(states, fact->node);

@@ -13,8 +13,8 @@
 /* A step keeps so many of its first lines, and of its last. A recovery may have
  * one for each entry of a log. */
 #define LINES_KEPT 40u
-/* Bytes of text. They take about an eighth in the page. */
-#define SIZE_MAX_KEPT ((size_t)56 << 20)
+/* Bytes of text. They take about a fifth in the page. */
+#define SIZE_MAX_KEPT ((size_t)40 << 20)
 /* The causes of the last so many requests are known, except for collisions. */
 #define REQUESTS (1u << 18)
 

@@ -44,6 +44,13 @@ expect 0 "$seedbed" replay inline --until 1500ms --json
 says_not '"name" : "fault 2"'
 expect 254 "$seedbed" replay inline --until step:0
 
+# A kill loses no write, and the start makes them durable.
+expect 0 "$seedbed" run forgetful.yaml --set faults.timed.0.kind=kill --out killed
+expect 0 "$seedbed" replay killed --until 655ms --json
+says '"kind" : "unsynced"'
+expect 0 "$seedbed" replay killed --until 690ms --json
+says_not '"kind" : "unsynced"'
+
 # A wrong function for the state changes no verdict.
 for trap in crash change; do
     expect 1 "$seedbed" run forgetful.yaml --set nodes.config.trap=$trap --out $trap
