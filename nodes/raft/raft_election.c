@@ -278,11 +278,14 @@ founding_delay(const Raft *raft)
 static void
 check_quorum(Raft *raft, Effects *fx)
 {
+    /* Slow commits are measured in these looks. So they are rarer only while no
+     * entry waits. */
+    bool waits = raft->commit_index < raft->log.last_index;
     uint64_t quorum_heard;
 
     effects_timer(fx, RAFT_TIMER_ELECTION,
                   raft->now + raft->settings.election_timeout.high +
-                      raft->settings.idle_heartbeat);
+                      (waits ? 0 : raft->settings.idle_heartbeat));
     if (!raft->settings.check_quorum || BUG(RAFT_LEADER_STAYS)) {
         return;
     }

@@ -60,6 +60,7 @@ dist_scenario_DATA += %D%/jobs-trace.yaml %D%/jobs-sample.swf %D%/jobs-sample.cs
 dist_scenario_DATA += %D%/echo-clients.yaml %D%/echo-counts.yaml
 dist_scenario_DATA += %D%/echo-ring.yaml
 dist_scenario_DATA += %D%/raft-backlog.yaml %D%/raft-burst.yaml
+dist_scenario_DATA += %D%/raft-slow-idle.yaml
 dist_scenario_DATA += %D%/raft-slow-disks.yaml %D%/raft-slow-leader.yaml
 dist_scenario_DATA += %D%/raft-slow-links.yaml %D%/raft-inherited-backlog.yaml
 dist_scenario_DATA += %D%/raft-slow-quorum.yaml

@@ -68,8 +68,10 @@ judge_kept(const GArray *files, const DutyStep *step)
             DEMAND(step, index == is->snapshot, "duty-disk",
                    "keeps the old snapshot %" PRIu64, index);
         } else if (raft_record_parse_name(file->name, &index, &epoch)) {
-            /* A file replaces older ones only when it is durable. */
-            early += index <= is->first && (is->rests || index <= is->durable);
+            /* A file replaces older ones only when it has a durable entry. A
+             * power loss may leave one without any. */
+            early += index <= is->first &&
+                     index <= (is->rests ? is->last : is->durable);
             if (epoch >= newest_epoch) {
                 newest_epoch = epoch;
                 newest_index = index;
