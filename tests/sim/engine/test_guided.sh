@@ -165,7 +165,9 @@ expect 0 "$@" --guided --set 'network.links=delay 1ms reorder 1%'
 
 # The broker skips a damaged record, and a restart finds an intact older copy.
 # Delivering that copy late is not an order violation.
-expect 0 "$seedbed" run "$scenarios/broker-rot.yaml" --set faults.guided=true --seed 70509 \
+# The seed needs two producers.
+grep -v 'program: producer.*1400 ms' "$scenarios/broker-rot.yaml" >broker-rot.yaml
+expect 0 "$seedbed" run broker-rot.yaml --set faults.guided=true --seed 70509 \
     --set 'faults.timed=[]' --set nodes.config.dedup_window=10min --out rot
 expect 0 "$seedbed" replay rot --print-trace
 sed -n 's/.*deliver to client 4 .* offset \([0-9]*\).*/\1/p' stdout |
