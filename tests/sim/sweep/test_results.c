@@ -127,7 +127,7 @@ START_TEST(round_trip)
            "18446744073709551615");
     expect(results, "SELECT verdict FROM runs", "violated");
     expect(results, "SELECT signature FROM runs",
-           "one-vote leader: node # voted for # and #");
+           "one-vote: node # voted for # and #");
     expect(results,
            "SELECT failed_check || failed_at_ns || failed_node || failed_role "
            "FROM runs",
@@ -457,8 +457,8 @@ START_TEST(groups)
 
         add(results, &row);
     }
-    ck_assert(results_set_capsule(results, "one-vote leader: node # was lost",
-                                  1, 4, NULL));
+    ck_assert(
+        results_set_capsule(results, "one-vote: node # was lost", 1, 4, NULL));
     found = results_groups(results, NULL);
     ck_assert_uint_eq(found->len, 2);
     group = &g_array_index(found, ResultsGroup, 0);
