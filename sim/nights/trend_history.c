@@ -287,7 +287,9 @@ split_lines(char *text, size_t size)
             : NULL;
 
     for (size_t i = 0; i < size; i++) {
-        text[i] = text[i] == '\0' ? '\n' : text[i];
+        if (text[i] == '\0') {
+            text[i] = '\n';
+        }
     }
     return g_strsplit_set(converted ?: text ?: "", "\r\n", 0);
 }
