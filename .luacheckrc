@@ -7,7 +7,7 @@ read_globals = {
   "await", "background", "cancel", "chance", "choose", "config", "connect",
   "count", "disk", "duration", "eventually", "fact", "fault", "groups", "halt",
   "inspect", "listen", "mailbox", "me", "metric", "nodes", "now", "receive",
-  "send", "sleep", "spawn",
+  "send", "sleep", "sometimes", "spawn",
   "at_end", "excuse", "excused", "invariant", "lacks_quorum", "latest", "on", -- of the observer
 }
 

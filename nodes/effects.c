@@ -11,6 +11,7 @@
 
 #include "nodes/cold.h"
 #include "nodes/ports.h"
+#include "nodes/probes.h"
 
 #define BLOCK_SIZE ((size_t)32 * 1024)
 
@@ -208,6 +209,15 @@ effects_probe(Effects *fx, uint32_t id, const uint64_t *values, unsigned count,
         set_parts(fx, effect, &payload, 1);
     }
     return effect;
+}
+
+Effect *
+effects_sometimes(Effects *fx, const char *name, bool happened)
+{
+    uint64_t value =
+        happened ? PROBE_SOMETIMES_HAPPENED : PROBE_SOMETIMES_POSSIBLE;
+
+    return effects_probe(fx, PROBE_SOMETIMES, &value, 1, slice_text(name));
 }
 
 Effect *

@@ -83,7 +83,8 @@ enum {
  *   Datagrams may be lost, duplicated, damaged or overtake each other.
  * - A stream brings all bytes in order, or breaks. Make the id of a new stream
  *   with link_stream() and open it with effects_open(). The peer then gets
- *   INPUT_LINK with the id that the stream has at its end.
+ *   INPUT_LINK with the id that the stream has at its end. Live, the peer
+ *   must be another node.
  *
  * The id itself says everything about a link:
  *
@@ -180,13 +181,15 @@ typedef struct FileInfo {
  * carried out. Call slice_keep() to keep a slice for longer. */
 typedef struct Input {
     InputKind kind;
-    SimTime now;  /* the node's monotonic clock; never goes back until the node
-                   * restarts */
+    SimTime now;  /* the node's monotonic clock; 0 at INPUT_START, and never
+                   * goes back until the node restarts */
     SimTime wall; /* the node's wall clock; may jump in either direction */
     Dice dice;    /* randomness for this input, see dice_u64() */
     union {
         struct {
-            uint64_t incarnation;  /* 1 at the first start, 2 at the next... */
+            /* 1 at the first start, 2 at the next... A live node counts on its
+             * disk, so it gets 1 again if it has lost all its files. */
+            uint64_t incarnation;
             const FileInfo *files; /* the files on its disk, sorted by name */
             unsigned file_count;
         } start;

@@ -76,6 +76,8 @@
  * PROBE_FACT is a fact with a name of its own, as fact() of a script states it.
  * It has no values. The payload is the name, a blank, and JSON.
  *
+ * PROBE_SOMETIMES names a rare event. State it with effects_sometimes().
+ *
  * PROBE_SCRIPT tells how a script is doing. Its values are a number and a
  * ProbeScript, which says what the number and the payload are.
  *
@@ -230,6 +232,13 @@ typedef enum ProbeRole {
     PROBE_ROLE_CANDIDATE = 2,     /* tries to become leader */
     PROBE_ROLE_LEADER = 3,        /* or primary, coordinator, active */
 } ProbeRole;
+
+/* The value of PROBE_SOMETIMES if the payload names an event. Smaller values
+ * are the events of Seedbed's own nodes. */
+typedef enum ProbeSometimes {
+    PROBE_SOMETIMES_POSSIBLE = 1000,
+    PROBE_SOMETIMES_HAPPENED = 1001,
+} ProbeSometimes;
 
 /* The value of PROBE_LOG. Its payload is a line for the log of a live node. */
 typedef enum ProbeLog {

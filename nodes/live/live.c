@@ -213,6 +213,24 @@ live_clock_ns(clockid_t clock)
     return (SimTime)time.tv_sec * SIM_S + (SimTime)time.tv_nsec;
 }
 
+/* NODE_CLOCK at INPUT_START. A process has one node. */
+static SimTime started_at = SIM_NEVER;
+
+SimTime
+live_now(void)
+{
+    SimTime now = live_clock_ns(NODE_CLOCK);
+
+    return now - MIN(started_at, now);
+}
+
+SimTime
+live_on_node_clock(SimTime at)
+{
+    g_assert(started_at != SIM_NEVER);
+    return started_at + MIN(at, SIM_NEVER - started_at);
+}
+
 /* Gives @note to the Raft of @user, a Live. Returns false if there is none. */
 static bool
 tell_raft(void *user, RaftNote note)
@@ -355,7 +373,10 @@ step(Live *live, Input *input)
         return;
     }
     live->got = input->kind;
-    input->now = live_clock_ns(NODE_CLOCK);
+    input->now = live_now();
+    if (input->kind == INPUT_START) {
+        started_at = live_clock_ns(NODE_CLOCK);
+    }
     input->wall = live_clock_ns(CLOCK_REALTIME);
     input->dice = (Dice){live->dice_key, live->dice_counter++};
     if (input->kind != INPUT_TIMER) {
@@ -517,5 +538,6 @@ close_all(Live *live)
     live_timers_free(live->timers);
     live_wait_free(live->wait);
     g_array_unref(live->later);
+    g_queue_clear_full(&live->own, g_free);
     effects_clear(&live->fx);
 }

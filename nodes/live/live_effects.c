@@ -164,14 +164,13 @@ note_probe(Live *live, const Effect *effect)
     }
 }
 
-/* Returns false unless @send is a RaftNote. */
+/* Returns false unless @send, a datagram to the node itself, is a RaftNote. */
 static bool
 take_note(Live *live, const Effect *send)
 {
     RaftNote note;
 
-    if (send->send.link != link_datagram(live->config->self) ||
-        send->send.channel != CHANNEL_RAFT || send->part_count != 1 ||
+    if (send->send.channel != CHANNEL_RAFT || send->part_count != 1 ||
         send->parts[0].size != sizeof note) {
         return false;
     }
@@ -186,14 +185,32 @@ take_note(Live *live, const Effect *send)
     return true;
 }
 
+/* The node gets the datagram in the next turn of the loop. */
+static void
+send_to_self(Live *live, const Effect *send)
+{
+    size_t size = effects_parts_size(send);
+    Input *input = g_malloc0(sizeof(Input) + size);
+
+    g_assert(size <= DATAGRAM_MAX);
+    effects_parts_gather(send, (uint8_t *)(input + 1));
+    input->kind = INPUT_MESSAGE;
+    input->message.link = send->send.link;
+    input->message.channel = send->send.channel;
+    input->message.bytes = slice_of(input + 1, size);
+    g_queue_push_tail(&live->own, input);
+}
+
 void
 live_effects_apply(Live *live, const Effect *effect)
 {
     live->acted = live->acted || !comes_early(effect);
     switch (effect->kind) {
     case EFFECT_SEND:
-        if (!take_note(live, effect)) {
+        if (effect->send.link != link_datagram(live->config->self)) {
             live_network_send(live->net, effect);
+        } else if (!take_note(live, effect)) {
+            send_to_self(live, effect);
         }
         break;
     case EFFECT_TIMER:

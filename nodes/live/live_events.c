@@ -121,7 +121,7 @@ on_disk(uv_poll_t *poll, int status, int events)
 static void
 fire_timers(Live *live)
 {
-    SimTime now = live_clock_ns(NODE_CLOCK);
+    SimTime now = live_now();
     unsigned count = 0;
     Input input = {.kind = INPUT_TIMER};
 
@@ -179,7 +179,7 @@ set_clock(Live *live)
         return;
     }
     live->armed = next;
-    next = MAX(next, 1); /* zero would disarm */
+    next = live_on_node_clock(next);
     spec.it_value.tv_sec = (time_t)(next / SIM_S);
     spec.it_value.tv_nsec = (long)(next % SIM_S);
     timerfd_settime(live->timer_fd, TFD_TIMER_ABSTIME, &spec, NULL);
@@ -198,15 +198,16 @@ poll_or_sleep(Live *live)
     SimTime window = live->config->busy_poll != SIM_NEVER
                          ? live->config->busy_poll
                          : live->traits.busy_poll;
-    SimTime before = live_clock_ns(NODE_CLOCK), after;
+    SimTime before = live_now(), after;
 
-    if (!live_poll_is_due(&live->poll, before, window)) {
+    if (live->own.length == 0 &&
+        !live_poll_is_due(&live->poll, before, window)) {
         uv_idle_stop(&live->awake);
         return;
     }
     uv_idle_start(&live->awake, stay_awake);
     sched_yield();
-    after = live_clock_ns(NODE_CLOCK);
+    after = live_now();
     live_poll_yielded(&live->poll, after, after - before);
 }
 
@@ -219,6 +220,11 @@ on_prepare(uv_prepare_t *prepare)
     /* Otherwise an answer of the disk is on its way, and synced() looks. */
     if (live->asked == 0) {
         halt_if_sync_failed(live);
+    }
+    for (unsigned left = live->own.length; left > 0; left--) {
+        g_autofree Input *input = g_queue_pop_head(&live->own);
+
+        live_deliver(live, input);
     }
     fire_timers(live);
     announce_ready(live);

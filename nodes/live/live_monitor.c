@@ -16,7 +16,7 @@
 void
 live_monitor_begin_sync(LiveMonitor *monitor)
 {
-    SimTime now = live_clock_ns(NODE_CLOCK);
+    SimTime now = live_now();
 
     g_array_append_val(monitor->waiting, now);
 }
@@ -27,8 +27,7 @@ sync_wait(const LiveMonitor *monitor)
 {
     return monitor->waiting->len == 0
                ? 0
-               : live_clock_ns(NODE_CLOCK) -
-                     g_array_index(monitor->waiting, SimTime, 0);
+               : live_now() - g_array_index(monitor->waiting, SimTime, 0);
 }
 
 void
@@ -59,7 +58,7 @@ trouble(Monitor *shown)
         return live->stopping ? "the node is stopping" : "the node is starting";
     }
     if (shown->raft != NULL) {
-        return shown->raft_trouble(shown->raft, live_clock_ns(NODE_CLOCK));
+        return shown->raft_trouble(shown->raft, live_now());
     }
     if (live->leader.missing ||
         (live->config->label[0] != '\0' && !live->traits.states_ready &&
@@ -173,7 +172,7 @@ write_metrics(Monitor *shown, Prometheus *page, bool healthy)
         write_role(page, &live->leader);
     }
     if (shown->raft != NULL) {
-        shown->raft_write(shown->raft, live_clock_ns(NODE_CLOCK), put, page);
+        shown->raft_write(shown->raft, live_now(), put, page);
     }
     prometheus_histogram(page, "seedbed_disk_sync_duration_seconds",
                          &monitor->syncs,

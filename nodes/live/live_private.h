@@ -45,6 +45,7 @@ typedef struct Live {
     LiveTimers *timers;
     LiveWait *wait;
     GArray *later;  /* Input: LINK that came while effects were carried out */
+    GQueue own;     /* Input: datagrams that the node has sent to itself */
     unsigned asked; /* READs and SYNCs that the disk has not answered yet */
     bool busy;      /* carrying out effects */
     bool joined;    /* others can hear of this node */
@@ -77,6 +78,11 @@ typedef struct Live {
 } Live;
 
 SimTime live_clock_ns(clockid_t clock);
+/* Returns NODE_CLOCK as the program sees it: 0 at INPUT_START, as in a
+ * simulation, and also before. */
+SimTime live_now(void);
+/* Returns what NODE_CLOCK shows when live_now() shows @at. */
+SimTime live_on_node_clock(SimTime at);
 /* Starts the network. The first start of a node waits with it until a SYNC is
  * done, or the program wants nothing from the disk. It counts from then on: if
  * it ends before, the node has promised nothing to anybody, and the next start

@@ -294,6 +294,11 @@ function fact(name, values)
   core.probe("fact", name .. " " .. json.encode(values or {}))
 end
 
+function sometimes(name, happened)
+  expect(type(name) == "string" and name ~= "", name, "the name of an event")
+  core.probe("sometimes", name, happened and core.HAPPENED or core.POSSIBLE)
+end
+
 local function state_metric(name, value, kind, about)
   expect(type(name) == "string" and name:find("^%l[%l%d_]*$"), name,
          "a metric's name of a-z, 0-9 and _")

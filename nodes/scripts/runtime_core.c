@@ -496,6 +496,8 @@ runtime_core_open(lua_State *lua)
     set_number(lua, "MAELSTROM_SERVERS", CHANNEL_MAELSTROM_SERVERS);
     set_number(lua, "MAELSTROM_CLIENTS", CHANNEL_MAELSTROM_CLIENTS);
     set_number(lua, "FAULT_TIMER", RUNTIME_FAULT_TIMER);
+    set_number(lua, "POSSIBLE", PROBE_SOMETIMES_POSSIBLE);
+    set_number(lua, "HAPPENED", PROBE_SOMETIMES_HAPPENED);
     set_number(lua, "METRIC_SET", PROBE_SCRIPT_SET);
     set_number(lua, "METRIC_ADD", PROBE_SCRIPT_ADD);
     lua_newtable(lua);

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "nodes/host/inspector.h"
+#include "nodes/probes.h"
 #include "sim/carriers/crash_box.h"
 #include "sim/engine/flow.h"
 #include "sim/engine/tcp.h"
@@ -36,6 +37,8 @@ static bool on_memory(Cell *cell, const Event *event);
 static bool on_visit(Cell *cell, const Event *event);
 static bool never_ends(Cell *cell);
 COLD static void take_state(Cell *cell);
+COLD static void refuse_wiped(Effects *fx);
+static void refuse_wiped(Effects *fx);
 static uint64_t shuffled(const Cell *cell, uint64_t order1, uint64_t seq,
                          unsigned copy);
 
@@ -398,7 +401,7 @@ start(Cell *cell, bool idle)
         cell->group != NULL ? cell->group->program : NULL;
     cell->out->record.config = cell->config;
     cell->out->input.kind = INPUT_START;
-    cell->out->input.start.incarnation = cell->incarnation;
+    cell->out->input.start.incarnation = cell->incarnation - cell->forgotten;
     cell->out->input.start.files = files;
     cell->out->input.start.file_count = file_count;
     cell_step(cell);
@@ -587,7 +590,28 @@ cell_step(Cell *cell)
     if (RARE(cell->inspector != NULL)) {
         take_state(cell);
     }
+    if (RARE(cell->forgotten > 0) && cell->world->scenario->node_count > 1) {
+        refuse_wiped(&cell->out->fx);
+    }
     cell_effects_apply(cell);
+}
+
+/* A live host halts a node whose files are gone when it meets a peer, before
+ * that peer hears from the program. */
+static void
+refuse_wiped(Effects *fx)
+{
+    unsigned kept = 0;
+
+    for (unsigned i = 0; i < fx->count; i++) {
+        if (fx->items[i].kind == EFFECT_PROBE &&
+            fx->items[i].probe.id == PROBE_PRINTED) {
+            fx->items[kept++] = fx->items[i];
+        }
+    }
+    fx->count = kept;
+    effects_halt(fx, "it has lost its files, and a live host refuses such a "
+                     "node");
 }
 
 /* Moves the state of the program from its effects to the record. A program in
@@ -666,6 +690,12 @@ cell_damaged(Cell *cell, FaultKind kind)
     if ((kind == FAULT_DISK_LOST_SYNC || kind == FAULT_DISK_MISDIRECT) &&
         !cell->world->scenario->beyond_budget) {
         cell->condemned = true;
+    }
+    /* A live host counts starts on the disk. Half of the seeds do so for a
+     * user's program. In the others it can tell its loss, and try to recover. */
+    if (kind == FAULT_DISK_WIPE && strchr(cell->group->program, '/') != NULL &&
+        streams_key(cell->world->seed, "wipe", cell->id, 0) % 2 == 0) {
+        cell->forgotten = cell->incarnation;
     }
 }
 

@@ -228,8 +228,9 @@ typedef struct Cell {
     Clock clock;
     Disk *disk; /* NULL for clients */
     uint64_t incarnation;
-    uint64_t boot;     /* the incarnation in which `up` became true */
-    SimTime booted_at; /* when `up` became true */
+    uint64_t forgotten; /* starts that a wiped disk no longer counts */
+    uint64_t boot;      /* the incarnation in which `up` became true */
+    SimTime booted_at;  /* when `up` became true */
     uint64_t dice_key;
     uint64_t input_count;
 

@@ -150,6 +150,10 @@ fact_detail(const Effect *probe)
 
     switch (probe->probe.id) {
     case PROBE_SOMETIMES:
+        text = record_payload(probe);
+        return probe->probe.values[0] == PROBE_SOMETIMES_HAPPENED
+                   ? hash_bytes(text.data, text.size, 0)
+                   : probe->probe.values[0];
     case PROBE_RAFT_ROLE:
     case PROBE_ROLE:
         return probe->probe.count > 0 ? probe->probe.values[0] : 0;

@@ -25,6 +25,7 @@ static const ReachedRow buggify[] = {
 COLD static void on_fact(Reached *reached, const Fact *fact);
 static void on_input(Reached *reached, const Input *input);
 COLD static void on_operation(Reached *reached, Slice name);
+COLD static void on_event(Reached *reached, Slice given, bool happened);
 
 void
 reached_observe(Reached *reached, const Record *record)
@@ -44,6 +45,9 @@ reached_observe(Reached *reached, const Record *record)
 
         if (probe->probe.id == PROBE_SOMETIMES && number < SOMETIMES_COUNT) {
             reached->sometimes[number]++;
+        } else if (probe->probe.id == PROBE_SOMETIMES) {
+            on_event(reached, record_payload(probe),
+                     number == PROBE_SOMETIMES_HAPPENED);
         } else if (probe->probe.id == PROBE_BUGGIFY && number < BUGGIFY_COUNT) {
             reached->buggify[number]++;
         } else if (probe->probe.id == PROBE_CALL &&
@@ -70,6 +74,32 @@ on_operation(Reached *reached, Slice name)
         strlen(reached->operations) + size < sizeof(reached->operations)) {
         g_strlcat(reached->operations, word, sizeof(reached->operations));
     }
+}
+
+static void
+on_event(Reached *reached, Slice given, bool happened)
+{
+    ReachedEvent event = {0};
+    const char *end;
+    unsigned at = 0;
+
+    for (size_t i = 0; i < MIN(given.size, sizeof(event.name) - 1); i++) {
+        event.name[i] =
+            g_ascii_iscntrl(given.data[i]) ? ' ' : (char)given.data[i];
+    }
+    (void)g_utf8_validate(event.name, -1, &end);
+    event.name[end - event.name] = '\0';
+    while (at < reached->event_count &&
+           strcmp(reached->events[at].name, event.name) != 0) {
+        at++;
+    }
+    if (event.name[0] == '\0' || at == REACHED_EVENTS_MAX) {
+        return;
+    }
+    if (at == reached->event_count) {
+        reached->events[reached->event_count++] = event;
+    }
+    reached->events[at].count += happened;
 }
 
 static void

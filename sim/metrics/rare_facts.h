@@ -9,6 +9,14 @@
 #include "nodes/sometimes.h"
 #include "sim/engine/record.h"
 
+#define REACHED_EVENTS_MAX 128u
+
+/* An event that a program has named with effects_sometimes(). */
+typedef struct ReachedEvent {
+    char name[56]; /* one line of UTF-8 */
+    uint64_t count;
+} ReachedEvent;
+
 /* Plain data. All zero at the beginning of a run. */
 typedef struct Reached {
     uint64_t sometimes[SOMETIMES_COUNT];
@@ -16,6 +24,8 @@ typedef struct Reached {
     /* The operations of declared services that nodes have answered, each after
      * a blank. Those that do not fit are left out. */
     char operations[4096];
+    unsigned event_count;
+    ReachedEvent events[REACHED_EVENTS_MAX];
 } Reached;
 
 /* Counts the facts in @record. Nodes state those of their protocols as probes.

@@ -27,16 +27,16 @@ HOST_FILES += %D%/plot
 
 # The style sheet and the scripts of a report, as texts for C.
 EXTRA_DIST += %D%/findings.css %D%/report.css %D%/report.js %D%/report_log.js
-EXTRA_DIST += %D%/report_steps.js %D%/report_steps_model.js
+EXTRA_DIST += %D%/report_steps.js %D%/report_steps_diagram.js %D%/report_steps_model.js
 BUILT_SOURCES += %D%/report_assets.h
 CLEANFILES += %D%/report_assets.h
 %D%/report_assets.h: %D%/findings.css %D%/report.css %D%/report.js %D%/report_log.js \
-		%D%/report_steps.js %D%/report_steps_model.js
+		%D%/report_steps.js %D%/report_steps_diagram.js %D%/report_steps_model.js
 	$(AM_V_GEN)$(MKDIR_P) %D% && { \
 	  echo '/* Generated from the style sheet and the scripts. */'; \
 	  for asset in STYLE:report.css SCRIPT:report.js LOG:report_log.js \
 	      STEPS:report_steps.js STEPS_MODEL:report_steps_model.js \
-	      FINDINGS:findings.css; do \
+	      STEPS_DIAGRAM:report_steps_diagram.js FINDINGS:findings.css; do \
 	    printf '#define REPORT_ASSETS_%s \\\n' "$${asset%:*}"; \
 	    sed 's/[\\"?]/\\&/g; s/^/"/; s/$$/\\n" \\/' "$(srcdir)/%D%/$${asset#*:}"; \
 	    echo '""'; \

@@ -76,6 +76,7 @@ report_write_warned(const char *folder, const char *replay,
     GError *wrong = NULL;
     WholeFile *file;
     GString *out;
+    bool has_steps;
 
     data = report_data_load(folder, &wrong);
     if (data == NULL) {
@@ -112,12 +113,12 @@ report_write_warned(const char *folder, const char *replay,
     report_command(out, folder, replay, warnings);
     put_history(out, data, folder);
     put_timeline(out, data);
-    report_steps(out, data, folder, replay);
+    has_steps = report_steps(out, data, folder, replay);
     report_log(out, log);
     put_refusals(out, data);
     put_charts(out, data);
     report_tables_clocks(out, data);
-    if (!report_log_has_messages(log)) {
+    if (!has_steps && !report_log_has_messages(log)) {
         put_diagram(out, data);
     }
     report_story(out, data);

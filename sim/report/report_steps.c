@@ -9,7 +9,7 @@
 /* Seedbed writes no larger file. */
 #define FILE_MAX ((size_t)32 << 20)
 
-void
+bool
 report_steps(GString *out, const ReportData *data, const char *folder,
              const char *replay)
 {
@@ -22,7 +22,7 @@ report_steps(GString *out, const ReportData *data, const char *folder,
     g_autofree char *coded = NULL;
 
     if (file == NULL || g_mapped_file_get_length(file) > FILE_MAX) {
-        return;
+        return false;
     }
     coded = g_base64_encode((const guchar *)g_mapped_file_get_contents(file),
                             g_mapped_file_get_length(file));
@@ -42,6 +42,8 @@ report_steps(GString *out, const ReportData *data, const char *folder,
         violation != NULL ? (double)data->since / 1e9 : (double)data->end / 1e9,
         coded);
     g_string_append(out, "<script>" REPORT_ASSETS_STEPS_MODEL "</script>\n");
+    g_string_append(out, "<script>" REPORT_ASSETS_STEPS_DIAGRAM "</script>\n");
     g_string_append(out,
                     "<script>" REPORT_ASSETS_STEPS "</script>\n</section>\n");
+    return true;
 }

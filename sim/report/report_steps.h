@@ -6,9 +6,9 @@
 
 #include "sim/report/report_data.h"
 
-/* Appends nothing if @folder has no TRACE_STEPS_FILE. @replay is the command
- * for a replay. */
-void report_steps(GString *out, const ReportData *data, const char *folder,
+/* Returns false, and appends nothing, if @folder has no TRACE_STEPS_FILE.
+ * @replay is the command for a replay. */
+bool report_steps(GString *out, const ReportData *data, const char *folder,
                   const char *replay);
 
 #endif

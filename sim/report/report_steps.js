@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The cursor through the steps: their list, the current step, and the state after it.
 // The address has the cursor and the list. Words of the run only become text nodes.
-/* global SteppedRun, lastUpTo */
+/* global StepDiagram, SteppedRun, lastUpTo */
 "use strict";
 (async () => {
   const section = document.getElementById("steps"), notes = document.getElementById("steps-notes");
@@ -19,7 +19,7 @@
     notes.textContent = `The steps cannot be read: ${error.message}`;
     return;
   }
-  const steps = run.steps, opened = new Set(), openTables = new Set();
+  const steps = run.steps, opened = new Set(), openTables = new Set(), diagram = new StepDiagram(run);
   // A subject is a row of a program's table, a word with a number, a text in quotes, or a message.
   const tables = new Set([...run.values.keys()].map(name => /^f(\w+)\t/.exec(name)?.[1]).filter(Boolean));
   const SUBJECT = new RegExp([...[...tables].map(table => `\\b${table} \\w+(?:[./-]\\w+)*`),
@@ -104,6 +104,7 @@
       make("span", "host", hostName(step.host)), " ", words);
     element.title = words;
     element.onclick = () => go(place);
+    element.dataset.place = place;
     return element;
   }
 
@@ -112,7 +113,9 @@
       for (let i = 0; i < GAP_OPENS && from + i < to; i++) opened.add(to - 1 - i).add(from + i);
       showList(false);
     };
-    return make("div", "gap", link(`… ${to - from} common step${to - from > 1 ? "s" : ""}`, open, "open"));
+    const element = make("div", "gap", link(`… ${to - from} common step${to - from > 1 ? "s" : ""}`, open, "open"));
+    element.dataset.place = from;
+    return element;
   }
 
   // Returns the rows of the list; the cursor is among them if it is the whole run.
@@ -133,7 +136,10 @@
     title.replaceChildren(...list ? [`${list.title}: ${all.length} `, link("(back to the whole run)", () => go(cursor, ""))]
                                   : [`Faults and rare steps: ${run.rare.length} of ${steps.length}`]);
     rows.replaceChildren(...shown);
-    const current = rows.querySelector(".now") ?? rows.lastElementChild;
+    rows.append(diagram.draw(shown.filter(element => "place" in element.dataset).map(element => ({
+      place: Number(element.dataset.place), y: element.offsetTop + element.offsetHeight / 2, isGap: element.className === "gap",
+    })), rows.scrollHeight));
+    const current = rows.querySelector(".now") ?? shown[shown.length - 1];
     if (scrolls && current) rows.scrollTop = current.offsetTop - rows.clientHeight * 0.7;
   }
 
@@ -246,13 +252,14 @@
   search.onchange = () => /^\d+$/.test(search.value) ? go(run.placeOf(Number(search.value))) : go(cursor, search.value && `find:${search.value}`);
   const buttons = moves.map(({text, key, action}) => Object.assign(make("button", "", text), {type: "button", title: `key ${key}`, onclick: action}));
   const title = make("h3"), rows = make("div", "rows"), detail = make("div", "detail");
+  rows.style.paddingLeft = `${diagram.width}px`;
   if (steps[0].number === 0) {
     run.notes.push(`Only the steps from ${steps[1]?.number} on are kept. For earlier ones, run ${about.replay} ` +
                    "--trace steps --until TIME, and then seedbed report.");
   }
   notes.textContent = run.notes.concat("Click a value for its history, or a subject for the steps that mention it.").join(" ");
   section.append(about.violation ? make("p", "violation", ...withSubjects(about.violation)) : "", make("div", "moves", ...buttons, search),
-                 make("div", "panes", make("div", "", title, rows), detail));
+                 make("div", "panes", make("div", "", title, diagram.head(), rows), detail));
   addEventListener("keydown", event => {
     const isPlain = !(event.target instanceof HTMLInputElement) && !event.ctrlKey && !event.metaKey && !event.altKey;
     if (isPlain) moves.find(move => move.key === event.key)?.action();

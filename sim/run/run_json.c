@@ -357,6 +357,11 @@ json_reached(JsonBuilder *json, const Reached *reached)
         MEMBER(row->name, int, (gint64)reached->buggify[i]);
     }
     json_builder_end_object(json);
+    json_text_object(json, "own_events");
+    for (unsigned i = 0; i < reached->event_count; i++) {
+        MEMBER(reached->events[i].name, int, (gint64)reached->events[i].count);
+    }
+    json_builder_end_object(json);
 }
 
 /* Returns the command that repeats this run. */

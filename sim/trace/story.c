@@ -29,6 +29,7 @@ typedef enum LineKind {
     LINE_FAULT,
     LINE_REFUSAL,
     LINE_DETAIL,
+    LINE_SUCCESS, /* a detail that comes after each fault */
     LINE_HEADLINE
 } LineKind;
 
@@ -167,7 +168,7 @@ on_end(Story *story, const RecordOperation *operation)
         tell(story, story->now,
              "a new operation succeeds, %.3f s after the last fault or heal",
              (double)(story->now - story->silent_at) / 1e9);
-        mark(story, LINE_DETAIL);
+        mark(story, LINE_SUCCESS);
     }
     story->silent = story->silent && began < story->silent_at;
     story->any_ok = true;
@@ -475,6 +476,20 @@ drop(Story *story, LineKind kind, unsigned most)
     return dropped;
 }
 
+/* Keeps only the last success, which says how long the service worked. Returns
+ * the number of the others. */
+static unsigned
+drop_successes(Story *story)
+{
+    for (unsigned i = story->lines->len; i-- > 0;) {
+        if (line_at(story, i)->kind == LINE_SUCCESS) {
+            line_at(story, i)->kind = LINE_DETAIL;
+            break;
+        }
+    }
+    return drop(story, LINE_SUCCESS, STORY_LINES);
+}
+
 /* Keeps up to @most more lines of @kind, or of any kind for LINE_PLAIN, from
  * both ends inwards. Returns their number. */
 static unsigned
@@ -537,6 +552,10 @@ story_finish(Story *story, char *text, GString *all)
         story->lines->len > STORY_LINES) {
         details = drop(story, LINE_REFUSAL, 0);
         details += drop(story, LINE_DETAIL, 0);
+        details += drop(story, LINE_SUCCESS, 0);
+    } else if (story->failed && story->lines->len > STORY_LINES) {
+        details = drop_successes(story);
+        details += details > 0 ? drop(story, LINE_REFUSAL, STORY_LINES) : 0;
     }
     dropped = drop(story, LINE_REFUSAL, STORY_LINES);
     choose_lines(story);

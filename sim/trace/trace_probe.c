@@ -15,6 +15,7 @@
 static void print_values(GString *out, const Effect *effect, const char *names,
                          const char *const *words);
 static void print_printed(TraceLine *line, const Effect *effect, NodeId self);
+static void print_event(TraceLine *line, const Effect *effect, NodeId self);
 static void print_log(TraceLine *line, const Effect *effect, NodeId self);
 static void print_client(TraceLine *line, const Effect *effect, NodeId self);
 static void print_members(GString *out, const Effect *effect,
@@ -75,6 +76,11 @@ trace_probe_print(TraceLine *line, const Effect *effect, NodeId self)
         print_printed(line, effect, self);
         return;
     }
+    if (id == PROBE_SOMETIMES && effect->part_count > 0 &&
+        effect->probe.values[0] >= PROBE_SOMETIMES_POSSIBLE) {
+        print_event(line, effect, self);
+        return;
+    }
     trace_line_cell(line, self, '*');
     if (name != NULL) {
         g_string_append(line->out, name);
@@ -92,6 +98,20 @@ trace_probe_print(TraceLine *line, const Effect *effect, NodeId self)
         print_values(line->out, effect, names, words);
     }
     g_string_append_c(line->out, '\n');
+}
+
+/* An event that has not happened gets no line. */
+static void
+print_event(TraceLine *line, const Effect *effect, NodeId self)
+{
+    Slice name = effect->parts[0];
+
+    if (effect->probe.values[0] == PROBE_SOMETIMES_HAPPENED) {
+        trace_line_cell(line, self, '*');
+        g_string_append(line->out, "sometimes: ");
+        trace_words_text(line->out, (const char *)name.data, name.size);
+        g_string_append_c(line->out, '\n');
+    }
 }
 
 static void

@@ -12,6 +12,7 @@ SHELL_TESTS += %D%/test_client_model.sh
 SHELL_TESTS += %D%/test_companion.sh
 SHELL_TESTS += %D%/test_inspect.sh
 SLOW_TESTS += %D%/test_other_raft.sh
+SHELL_TESTS += %D%/test_own_events.sh
 SHELL_TESTS += %D%/test_own_program.sh
 
 # The example, as a stranger would build it.
@@ -33,9 +34,13 @@ TEST_MODULES += %D%/spawner.so
 TEST_MODULES += %D%/stating.so
 %D%/stating.so: %D%/stating.c
 
+SHELL_TESTS += %D%/test_both_hosts.sh
+TEST_MODULES += %D%/learner.so
+%D%/learner.so: %D%/learner.c
+
 SHELL_TESTS += %D%/test_waiting_facts.sh
 TEST_MODULES += %D%/waiting_facts.so
 %D%/waiting_facts.so: %D%/waiting_facts.c
 
 EXTRA_DIST += %D%/border.cc %D%/echo_stuck.c %D%/other_raft.c %D%/stating.c
-EXTRA_DIST += %D%/spawner.c %D%/waiting_facts.c
+EXTRA_DIST += %D%/learner.c %D%/spawner.c %D%/waiting_facts.c

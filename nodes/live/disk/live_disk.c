@@ -457,7 +457,8 @@ change_content(LiveDisk *disk, const Job *job)
     if (error != 0) {
         /* Nothing is changed. */
     } else if (job->kind == EFFECT_WRITE) {
-        file->size = MAX(file->size, job->offset + bytes);
+        /* A write of no bytes does not make the file longer. */
+        file->size = MAX(file->size, bytes > 0 ? job->offset + bytes : 0);
         error = write_parts(file->fd, job->offset, job->parts, job->part_count);
         if (error == 0) {
             pad(disk, file, job);

@@ -98,8 +98,8 @@ live_network_send(LiveNetwork *net, const Effect *effect)
         return;
     }
     g_assert(effects_parts_size(effect) <= DATAGRAM_MAX);
-    if (peer < 1 || peer > net->config->node_count ||
-        peer == net->config->self) {
+    g_assert(peer != net->config->self);
+    if (peer < 1 || peer > net->config->node_count) {
         live_log_warning(
             "discarded a datagram to node %u: there is no such peer", peer);
         return;

@@ -35,6 +35,13 @@ results_add_reached(Results *results, const ResultsRow *row, GError **error)
         good = **name == '\0' || write_one(results, "operation", *name,
                                            &(ResultsReached){1, 1}, error);
     }
+    for (unsigned i = 0; good && i < row->reached.event_count; i++) {
+        const ReachedEvent *event = &row->reached.events[i];
+
+        good =
+            write_one(results, "event", event->name,
+                      &(ResultsReached){event->count > 0, event->count}, error);
+    }
     return good;
 }
 

@@ -69,6 +69,7 @@ sweep_summary_json(const SweepSummary *summary)
     add_coverage(json, summary);
     add_reached(json, "sometimes", summary->reached[RESULTS_SOMETIMES]);
     add_reached(json, "buggify", summary->reached[RESULTS_BUGGIFY]);
+    add_reached(json, "own_events", summary->events);
     add_variants(json, summary);
     if (summary->question != NULL) {
         json_builder_set_member_name(json, "question");

@@ -9,6 +9,8 @@
 #include "sim/sweep/database/results_private.h"
 
 static bool read_all(SweepSummary *summary, Results *results, GError **error);
+static bool read_events(SweepSummary *summary, Results *results,
+                        GError **error);
 static bool read_reached(SweepSummary *summary, Results *results,
                          GError **error);
 static bool read_rechecks(SweepSummary *summary, Results *results,
@@ -154,6 +156,7 @@ read_all(SweepSummary *summary, Results *results, GError **error)
            results_coverage(results, &summary->coverage, error) &&
            results_rates(results, summary->rates, error) &&
            read_reached(summary, results, error) &&
+           read_events(summary, results, error) &&
            (summary->options->against == NULL ||
             sweep_compare_builds(results, summary->options->variant_count / 2,
                                  &summary->builds, error));
@@ -180,6 +183,26 @@ read_reached(SweepSummary *summary, Results *results, GError **error)
         }
     }
     return true;
+}
+
+static bool
+read_events(SweepSummary *summary, Results *results, GError **error)
+{
+    sqlite3_stmt *rows = results_prepare(
+        results,
+        "SELECT name, runs, times FROM reached WHERE kind = 'event'"
+        "  ORDER BY runs, name",
+        error);
+
+    summary->events = g_array_new(FALSE, FALSE, sizeof(SweepReached));
+    while (rows != NULL && sqlite3_step(rows) == SQLITE_ROW) {
+        SweepReached row = {g_intern_string(results_column(rows, 0)),
+                            {(uint64_t)sqlite3_column_int64(rows, 1),
+                             (uint64_t)sqlite3_column_int64(rows, 2)}};
+
+        g_array_append_val(summary->events, row);
+    }
+    return results_end(results, rows, error);
 }
 
 /* The simulator finds the facts host-*, and each needs a certain fault. If no
@@ -401,6 +424,7 @@ sweep_summary_free(SweepSummary *summary)
     g_clear_pointer(&summary->variants, g_array_unref);
     g_clear_pointer(&summary->criteria, g_array_unref);
     g_clear_pointer(&summary->idle, g_array_unref);
+    g_clear_pointer(&summary->events, g_array_unref);
     for (unsigned i = 0; i < G_N_ELEMENTS(summary->reached); i++) {
         g_clear_pointer(&summary->reached[i], g_array_unref);
     }

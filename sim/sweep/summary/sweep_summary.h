@@ -38,7 +38,7 @@ typedef struct SweepSince {
 
 /* An entry of the lists in rare_facts.h. */
 typedef struct SweepReached {
-    const char *name;
+    const char *name; /* static or interned */
     ResultsReached sum;
 } SweepReached;
 
@@ -72,6 +72,7 @@ typedef struct SweepSummary {
     ResultsTries tries;
     ResultsCoverage coverage;
     ResultsRate rates[RATES_COUNT];
+    GArray *events;        /* of SweepReached: those that programs have named */
     GArray *reached[2];    /* by ResultsReachedKind: of SweepReached */
     GArray *variants;      /* of SweepCompareVariant */
     SweepColumns *columns; /* NULL if there is only one variant */

@@ -42,6 +42,7 @@ static void print_properties(FILE *stream, const SweepSummary *summary);
 static void print_idle(FILE *stream, const SweepSummary *summary);
 static void print_rates(FILE *stream, const SweepSummary *summary);
 static void print_coverage(FILE *stream, const SweepSummary *summary);
+static void print_events(FILE *stream, const GArray *events);
 static void print_reached(FILE *stream, const SweepSummary *summary,
                           ResultsReachedKind kind, const char *head,
                           const char *what);
@@ -129,6 +130,7 @@ sweep_summary_print_tested(FILE *stream, const SweepSummary *summary)
     print_idle(stream, summary);
     print_rates(stream, summary);
     print_coverage(stream, summary);
+    print_events(stream, summary->events);
     print_reached(stream, summary, RESULTS_SOMETIMES, "sometimes", "facts");
     print_reached(stream, summary, RESULTS_BUGGIFY, "buggify", "sites");
 }
@@ -713,6 +715,31 @@ print_coverage(FILE *stream, const SweepSummary *summary)
             fprintf(stream, "%.2g, ", chance.likely);
         }
         fprintf(stream, "below %.2g with 95 %% confidence\n", chance.high);
+    }
+}
+
+/* Names the events of users' programs that no run met, or else the rarest. */
+static void
+print_events(FILE *stream, const GArray *events)
+{
+    const SweepReached *rows = (const SweepReached *)(void *)events->data;
+    unsigned never = 0;
+
+    while (never < events->len && rows[never].sum.runs == 0) {
+        never++;
+    }
+    if (events->len > 0) {
+        fprintf(stream, "  own events  %u of %u happened; %s:\n",
+                events->len - never, events->len,
+                never > 0 ? "never" : "the rarest");
+    }
+    for (unsigned i = 0; i < never; i++) {
+        fprintf(stream, "%*s %s\n", (int)INDENT, "", rows[i].name);
+    }
+    if (never == 0 && events->len > 0) {
+        fprintf(stream, "%*s %s, in %" PRIu64 " run%s\n", (int)INDENT, "",
+                rows[0].name, rows[0].sum.runs,
+                rows[0].sum.runs == 1 ? "" : "s");
     }
 }
 

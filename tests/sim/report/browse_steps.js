@@ -49,6 +49,8 @@ async function short() {
   const rows = (await texts(".rows div")).length;
   await click(".rows .gap a", /common steps/);
   assert((await texts(".rows div")).length > rows, "a gap opens");
+  assert(await run(`${all(".arrows .message")}[0].getTotalLength() > 100 && ${all(".arrows .lost")}[0].getTotalLength() > 0`),
+         "the diagram has messages, and the crash");
   await click(".rows div", /disk-slow #2/);
   assert.match(await detail(), /Faults in force\s+fault 2: disk-slow n2/);
 }

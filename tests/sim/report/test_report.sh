@@ -65,8 +65,8 @@ has "$page" '<tr class="broken"><td>✗</td><td>elections &gt;= 40</td>'
 has "$page" "$seedbed replay $run"
 has "$page" 'fault 1 of the plan: partition'
 has "$page" '<h1>Expectation not met: elections'
-has "$page" 'id="diagram"'
-has "$page" 'class="m arrived"'
+has "$page" 'id="steps"'
+has_not "$page" 'id="diagram"'
 has "$page" 'is elected leader of term 1'
 has "$page" '&lt;script&gt;alert(&quot;1&quot;)&lt;/script&gt; &amp;'
 has_not "$page" '<script>alert'
@@ -78,6 +78,12 @@ if available gnuplot; then
 else
     has "$page" 'Not drawn: gnuplot is not installed'
 fi
+
+# The folder of an earlier release has no steps.
+rm "$run/trace.steps.gz"
+"$seedbed" report "$run" --quiet
+has "$page" 'id="diagram"'
+has "$page" 'class="m arrived"'
 
 # How wrong the clocks were, and when a fault changed one.
 "$seedbed" run "$source/tests/scenarios/raft-steady.yaml" --quiet \
