@@ -62,8 +62,8 @@ inspect_add(const NodeSetup *setup, InspectFunction *function, const void *data)
     }
 }
 
-/* Shows a value. A field that is left out in a later step has ended. If a name
- * comes twice, the last value counts. */
+/* Shows a value. A field that is left out in a later step has ended. A name
+ * that comes twice gets the ending "(again)". */
 static inline void INSPECT_PRINTF(3)
     inspect_field(NodeInspector *out, const char *name, const char *format, ...)
 {

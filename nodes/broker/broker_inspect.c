@@ -79,6 +79,23 @@ inspect_groups(Rows *rows, const BrokerTopic *topic)
 }
 
 static void
+inspect_producers(Rows *rows, const char *topic, GTree *producers,
+                  const char *table)
+{
+    LADDER_EACH (at, producers) {
+        const TopicProducer *producer = ladder_item(at);
+
+        if (!inspect_has_room(rows, &rows->producers, "further producers")) {
+            break;
+        }
+        g_string_printf(rows->key, "%" PRIu64 " of topic %s", producer->id,
+                        topic);
+        inspect_named_row(rows->out, table, rows->key->str, "sequence %" PRIu64,
+                          producer->sequence);
+    }
+}
+
+static void
 inspect_topic(Rows *rows, const BrokerTopic *topic)
 {
     const Topic *stored = topic->stored;
@@ -94,17 +111,9 @@ inspect_topic(Rows *rows, const BrokerTopic *topic)
         topic->journal != NULL && topic->journal->error != 0 ? ", disk error"
                                                              : "");
     inspect_groups(rows, topic);
-    LADDER_EACH (at, stored->producers) {
-        const TopicProducer *producer = ladder_item(at);
-
-        if (!inspect_has_room(rows, &rows->producers, "further producers")) {
-            break;
-        }
-        g_string_printf(rows->key, "%" PRIu64 " of topic %s", producer->id,
-                        stored->name);
-        inspect_named_row(rows->out, "producer", rows->key->str,
-                          "sequence %" PRIu64, producer->sequence);
-    }
+    inspect_producers(rows, stored->name, stored->producers, "producer");
+    inspect_producers(rows, stored->name, topic->promised,
+                      "uncommitted producer");
 }
 
 static void

@@ -45,6 +45,9 @@ inspect_task(const Board *board, const Card *card, GString *text,
     for (unsigned i = 1; i < count; i++) {
         g_string_append_printf(text, ", node %u", parts[i]->node);
     }
+    if (task->spec->unique[0] != '\0') {
+        g_string_append_printf(text, ", key \"%s\"", task->spec->unique);
+    }
     if (task->cause != TASK_CAUSE_NONE &&
         (task->state != TASK_COMPLETED || task->failures > 0)) {
         g_snprintf(words, sizeof words, ", %u failures, last cause %s",
@@ -71,6 +74,13 @@ inspect_task(const Board *board, const Card *card, GString *text,
         g_string_append(text, words);
     }
     inspect_row(out, "task", task->id, "%s", text->str);
+    if (task->spec->unique[0] != '\0' &&
+        board_holder(board, task->spec) == card) {
+        g_string_printf(text, "\"%s\"%s", task->spec->unique,
+                        task->spec->cron[0] != '\0' ? " of crons" : "");
+        inspect_named_row(out, "key", text->str, "held by task %" PRIu64,
+                          task->id);
+    }
 }
 
 /* Shows the last @most of @cards. Returns how many it has shown. */

@@ -52,7 +52,9 @@
     let from = 0;
     for (const found of text.matchAll(SUBJECT)) {
       if (/^(to|from|of|at|in|after|and|by|than|is|not|was|with|for|but) /.test(found[0])) continue;
-      parts.push(text.slice(from, found.index), link(found[0], () => go(cursor, `find:${found[0]}`), "the steps that mention it"));
+      const number = /^step (\d+)$/.exec(found[0])?.[1];
+      parts.push(text.slice(from, found.index), number ? stepLink(run.placeOf(Number(number)), found[0])
+                                                       : link(found[0], () => go(cursor, `find:${found[0]}`), "the steps that mention it"));
       from = found.index + found[0].length;
     }
     return [...parts, text.slice(from)];
@@ -175,7 +177,8 @@
       if (name[0] === "f" && before !== after) {
         body.push(tableRow("td", historyLink(history, SteppedRun.label(name)), before ?? "", after ?? "(gone)"));
       } else if (name[0] === "w" && before !== null) {
-        body.unshift(tableRow("td", historyLink(history, `unsynced: ${name.slice(1)}`), before, after === null ? "may be lost" : "kept, because the machine went on"));
+        body.unshift(tableRow("td", historyLink(history, `unsynced: ${name.slice(1)}`), make("span", "", ...withSubjects(before)),
+                              after === null ? "may be lost" : "kept, because the machine went on"));
       }
     }
     const lost = steps[restart.end].lines.filter(line => / ! lost/.test(line) && line.includes(` ${host}`));
@@ -249,7 +252,11 @@
                  {text: "← step", key: "h", action: () => go(cursor - 1)}, {text: "→ step", key: "l", action: () => go(cursor + 1)},
                  {text: "failure", key: "f", action: () => go(failure)}];
   const search = Object.assign(make("input"), {type: "search", placeholder: "words, or a step's number"});
-  search.onchange = () => /^\d+$/.test(search.value) ? go(run.placeOf(Number(search.value))) : go(cursor, search.value && `find:${search.value}`);
+  search.onchange = () => {
+    const place = run.placeOf(Number(search.value));
+    if (String(steps[place].number) === search.value) go(place);
+    else go(cursor, search.value && `find:${search.value}`);
+  };
   const buttons = moves.map(({text, key, action}) => Object.assign(make("button", "", text), {type: "button", title: `key ${key}`, onclick: action}));
   const title = make("h3"), rows = make("div", "rows"), detail = make("div", "detail");
   rows.style.paddingLeft = `${diagram.width}px`;

@@ -107,7 +107,7 @@ class SteppedRun {
   // A number must match as a whole.
   search(words) {
     const escaped = words.replace(/[.*+?^${}()|[\]\\]/g, "\\$&");
-    const pattern = new RegExp((/^\w/.test(words) ? "\\b" : "") + escaped + (/\d$/.test(words) ? "(?!\\d)" : ""), "i");
+    const pattern = new RegExp((/^\d/.test(words) ? "(?<!\\d)" : "") + escaped + (/\d$/.test(words) ? "(?!\\d)" : ""), "i");
     const rows = [];
     this.steps.forEach((step, place) => {
       const found = step.lines.filter(line => pattern.test(line));
@@ -115,7 +115,7 @@ class SteppedRun {
         const change = history.name[0] === "f" && this.changeText(history, place);
         if (change && pattern.test(change)) found.push(change);
       }
-      if (found.length > 0) rows.push({place, text: found.slice(0, 3).join("  |  ")});
+      if (found.length > 0) rows.push({place, text: found.slice(0, 3).concat(found.length > 3 ? `and ${found.length - 3} more` : []).join("  |  ")});
     });
     return rows;
   }

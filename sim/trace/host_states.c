@@ -120,10 +120,16 @@ take_fields(HostStates *states, NodeId id, Slice lines)
     for (char *line = strtok_r(text, "\n", &rest); line != NULL;
          line = strtok_r(NULL, "\n", &rest)) {
         const char *tab = strrchr(line, '\t');
+        const Value *first;
 
         if (tab != NULL) {
             g_string_append_c(g_string_truncate(name, 0), HOST_STATE_FIELD);
             g_string_append_len(name, line, tab - line);
+            first =
+                g_hash_table_lookup(host_of(states, id)->by_name, name->str);
+            if (first != NULL && first->seen == states->step) {
+                g_string_append(name, " (again)");
+            }
             set(states, id, name->str, tab + 1);
         }
     }

@@ -238,7 +238,7 @@ trace_steps_write(TraceSteps *steps, const char *folder, GError **error)
 {
     g_autofree char *path = g_build_filename(folder, TRACE_STEPS_FILE, NULL);
     g_autoptr(GZlibCompressor) gzip =
-        g_zlib_compressor_new(G_ZLIB_COMPRESSOR_FORMAT_GZIP, 6);
+        g_zlib_compressor_new(G_ZLIB_COMPRESSOR_FORMAT_GZIP, 9);
     g_autoptr(GOutputStream) memory = g_memory_output_stream_new_resizable();
     g_autoptr(GOutputStream) out =
         g_converter_output_stream_new(memory, G_CONVERTER(gzip));

@@ -76,6 +76,10 @@ says '^1 task 4: running, attempt 1 on node 3; lease at '
 says '^1 worker 3: open, free: 9 slots, 3 cpus,'
 says '^3 process of task 4 with token 4: running'
 
+expect 0 "$seedbed" run "$scenarios/tasks-swarm.yaml" --seed 5 --out run --trace steps
+gzip -dc run/trace.steps.gz >stdout
+says '^=[1-5] fkey."key[0-9]+".held by task [0-9]+$'
+
 cat >broker.yaml <<'EOF'
 duration: 2 s
 nodes: {count: 3, program: broker, config: {topic.jobs.durable: "yes"}}
@@ -89,3 +93,5 @@ for node in 1 2 3; do
     says "^$node group workers of topic jobs: floor 5,"
     says "^$node producer [0-9]+ of topic jobs: sequence 5\$"
 done
+gzip -dc run/trace.steps.gz >stdout
+says '^=[1-3] funcommitted producer.[0-9]+ of topic jobs.sequence 5$'

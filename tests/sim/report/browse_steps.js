@@ -19,7 +19,7 @@ async function short() {
   assert(await run(`!window.ran && ${all("img, #steps b")}.length === 0`), "a program's words stay text");
   assert.doesNotMatch(await detail(), /same everywhere/);
   await click(".detail a", /\(all\)/);
-  assert.match(await detail(), /same everywhere/);
+  assert.match(await detail(), /same everywhere\s+yes[^]*same everywhere \(again\)\s+twice/);
 
   // The history of the count goes on across the restart.
   await click(".detail td a", /^1[789]$/);
@@ -28,6 +28,10 @@ async function short() {
   assert(+counts[8] < 6, "the power loss has lost a count");
   await click(".rows div", new RegExp(`${counts[8]} +← < read #1: 8`));
   assert.match(await detail(), new RegExp(`What the restart of n1 changed[^]*unsynced: count\\s+16 bytes[^]*count\\s+6\\s+${counts[8]}`));
+
+  await click(".detail td a", /^step \d+$/);
+  assert.match(await detail(), /^Step [^]*> write count/);
+  await click(".rows div", new RegExp(`${counts[8]} +← < read #1: 8`));
 
   // The address keeps the step and the list.
   const before = await detail(), title = await texts("h3");

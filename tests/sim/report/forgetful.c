@@ -64,6 +64,7 @@ inspect(const void *data, NodeInspector *out)
     assert(!counter->crashes || counter->count < 3);
     counter->sent += counter->changes;
     inspect_field(out, "same everywhere", "yes");
+    inspect_field(out, "same everywhere", "twice");
     inspect_field(out, "<b>odd</b>", "</script><img src=x onerror=ran=%u>\n#9",
                   counter->self);
     if (counter->ready) {
