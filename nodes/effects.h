@@ -133,7 +133,8 @@ void *effects_alloc(Effects *fx, size_t size);
 
 /* Sends @parts, one behind the other: as one datagram of at most DATAGRAM_MAX
  * bytes, or as the next bytes of a stream. Bytes for a stream that is not open
- * are dropped. Here and below, the array @parts itself is copied. */
+ * are dropped. For a stream, pass its own channel: a live peer always gets that
+ * one. Here and below, the array @parts itself is copied. */
 Effect *effects_send(Effects *fx, LinkId link, Channel channel,
                      const Slice *parts, unsigned part_count);
 /* Sets timer @id to @at on the monotonic clock (Input.now). The node then gets
@@ -141,10 +142,11 @@ Effect *effects_send(Effects *fx, LinkId link, Channel channel,
  * cancels it. */
 Effect *effects_timer(Effects *fx, TimerId id, SimTime at);
 
-/* Changes of files. None is durable before a SYNC. The first three create the
- * file if it is missing. If a change fails, because the disk is full for
- * instance, the next SYNC that covers it fails. The file then grows no more,
- * so a READ of bytes that could not be appended is short or fails. */
+/* Changes of files. None is durable before a SYNC or the node's next start. The
+ * first three create the file if it is missing. If a change fails, because the
+ * disk is full for instance, the next SYNC that covers it fails. The file then
+ * grows no more, so a READ of bytes that could not be appended is short or
+ * fails. */
 
 /* Writes @parts, one behind the other, from byte @offset on. */
 Effect *effects_write(Effects *fx, const char *file, uint64_t offset,

@@ -181,8 +181,8 @@ typedef struct FileInfo {
  * carried out. Call slice_keep() to keep a slice for longer. */
 typedef struct Input {
     InputKind kind;
-    SimTime now;  /* the node's monotonic clock; 0 at INPUT_START, and never
-                   * goes back until the node restarts */
+    SimTime now;  /* the node's monotonic clock; 0 when a node starts, and
+                   * never goes back until it restarts */
     SimTime wall; /* the node's wall clock; may jump in either direction */
     Dice dice;    /* randomness for this input, see dice_u64() */
     union {

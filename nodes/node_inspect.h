@@ -52,7 +52,7 @@ struct NodeInspector {
                 const char *format, va_list values);
 };
 
-/* Call it in make(), once for each part that has state. @data must stay valid
+/* Call it in make(), once for each of at most 64 parts. @data must stay valid
  * until the node is freed. */
 static inline void
 inspect_add(const NodeSetup *setup, InspectFunction *function, const void *data)

@@ -373,7 +373,7 @@ step(Live *live, Input *input)
         return;
     }
     live->got = input->kind;
-    input->now = live_now();
+    input->now = live->now = live_now();
     if (input->kind == INPUT_START) {
         started_at = live_clock_ns(NODE_CLOCK);
     }

@@ -109,6 +109,17 @@ log_probe(const Effect *effect)
         g_string_append_printf(line, " %llu",
                                (unsigned long long)effect->probe.values[i]);
     }
+    if (effect->probe.id == PROBE_SOMETIMES && effect->part_count > 0 &&
+        effect->probe.values[0] >= PROBE_SOMETIMES_POSSIBLE) {
+        g_autofree char *name = g_strndup((const char *)effect->parts[0].data,
+                                          effect->parts[0].size);
+        g_autofree char *plain = g_strescape(name, NULL);
+
+        g_string_printf(line, "probe sometimes %s: %s", plain,
+                        effect->probe.values[0] == PROBE_SOMETIMES_HAPPENED
+                            ? "happened"
+                            : "not now");
+    }
     live_log("%s", line->str);
 }
 
@@ -214,7 +225,9 @@ live_effects_apply(Live *live, const Effect *effect)
         }
         break;
     case EFFECT_TIMER:
-        live_timers_set(live->timers, effect->timer.id, effect->timer.at);
+        /* Overdue timers ring in the order in which they were set. */
+        live_timers_set(live->timers, effect->timer.id,
+                        MAX(effect->timer.at, live->now));
         break;
     case EFFECT_WRITE:
     case EFFECT_TRUNCATE:

@@ -54,6 +54,7 @@ typedef struct Live {
     bool stopping;
     bool halted;
     bool acted;    /* it has done more than read its files */
+    SimTime now;   /* of this step */
     InputKind got; /* the input of this step */
     int code;
     SimTime armed; /* deadline of timer_fd */

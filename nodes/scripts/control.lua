@@ -294,7 +294,9 @@ function fact(name, values)
   core.probe("fact", name .. " " .. json.encode(values or {}))
 end
 
-function sometimes(name, happened)
+function sometimes(name, ...)
+  local happened = select("#", ...) == 0 or ...
+
   expect(type(name) == "string" and name ~= "", name, "the name of an event")
   core.probe("sometimes", name, happened and core.HAPPENED or core.POSSIBLE)
 end

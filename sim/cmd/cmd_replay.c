@@ -249,11 +249,22 @@ replay_folder(Replay *replay, SimTime until)
     replay->options.verbose = given->verbose;
     replay->options.stop_at = until;
     replay->options.stop_event = given->step;
+    if (given->until == NULL && replay->folder->verdict == RUN_VIOLATED) {
+        replay->options.steps_around = MAX(replay->folder->since, 1);
+    }
     replay->options.steps_from =
         given->step != 0
             ? 0
             : run_files_steps_from(replay->folder->events,
-                                   replay->folder->virtual_ns, until);
+                                   replay->folder->virtual_ns,
+                                   replay->options.steps_around ?: until);
+    /* A stop keeps the criteria from being judged. */
+    if (!visits && given->gdb == NULL &&
+        (given->step != 0 ? given->step >= replay->folder->events
+                          : until >= replay->folder->virtual_ns)) {
+        replay->options.stop_at = SIM_NEVER;
+        replay->options.stop_event = 0;
+    }
     if (given->until != NULL && !visits && given->gdb == NULL) {
         replay->options.state_out = tmpfile();
     }
@@ -422,8 +433,11 @@ judge_options(ReplayOptions *given, SimTime *until)
                          &given->step))) {
         command_complain("replay",
                          "--until: found '%s', expected a time such as "
-                         "\"5.2 s\" or 5.204000512, or a step such as step:120",
-                         given->until);
+                         "\"5.2 s\" or 5.204000512%s",
+                         given->until,
+                         given->exec != NULL || given->copy != NULL
+                             ? ""
+                             : ", or a step such as step:120");
         return false;
     }
     if (given->attach != NULL &&

@@ -50,7 +50,9 @@ replay_state_print(FILE *state, FILE *out, unsigned node_count)
         return;
     }
     while (read_value(state, &value)) {
-        if (value.kind != HOST_STATE_FIELD) {
+        /* The situation has the faults. Only nodes get a clock and timers. */
+        if (value.kind == HOST_STATE_FAULT ||
+            (value.kind != HOST_STATE_FIELD && value.host > node_count)) {
             continue;
         }
         if (value.host != told) {
@@ -58,7 +60,9 @@ replay_state_print(FILE *state, FILE *out, unsigned node_count)
             fprintf(out, "  the state of %s %u:\n",
                     trace_words_host(told, node_count), told);
         }
-        fprintf(out, "    %-18s %s\n", value.name, value.text);
+        fprintf(out, "    %-18s %s%s\n", value.name,
+                value.kind == HOST_STATE_UNSYNCED ? "not durable: " : "",
+                value.text);
     }
 }
 
@@ -79,7 +83,8 @@ replay_state_json(FILE *state, JsonBuilder *json)
                value.kind == HOST_STATE_FIELD      ? "field"
                : value.kind == HOST_STATE_TIMER    ? "timer"
                : value.kind == HOST_STATE_UNSYNCED ? "unsynced"
-                                                   : "fault");
+               : value.kind == HOST_STATE_FAULT    ? "fault"
+                                                   : "clock");
         MEMBER("name", string, value.name);
         MEMBER("value", string, value.text);
         json_builder_end_object(json);

@@ -38,7 +38,6 @@ static bool on_visit(Cell *cell, const Event *event);
 static bool never_ends(Cell *cell);
 COLD static void take_state(Cell *cell);
 COLD static void refuse_wiped(Effects *fx);
-static void refuse_wiped(Effects *fx);
 static uint64_t shuffled(const Cell *cell, uint64_t order1, uint64_t seq,
                          unsigned copy);
 
@@ -691,8 +690,8 @@ cell_damaged(Cell *cell, FaultKind kind)
         !cell->world->scenario->beyond_budget) {
         cell->condemned = true;
     }
-    /* A live host counts starts on the disk. Half of the seeds do so for a
-     * user's program. In the others it can tell its loss, and try to recover. */
+    /* A live host counts the starts on the disk, so a wipe resets the count.
+     * The other seeds keep it, and thus test a program's own recovery. */
     if (kind == FAULT_DISK_WIPE && strchr(cell->group->program, '/') != NULL &&
         streams_key(cell->world->seed, "wipe", cell->id, 0) % 2 == 0) {
         cell->forgotten = cell->incarnation;

@@ -137,6 +137,7 @@ typedef struct RunOptions {
     RunTail tail; /* set if this repeats a failed run for last_events.txt */
     /* With trace_steps or state_out: earlier steps and states are left out. */
     SimTime steps_from;
+    SimTime steps_around;  /* when the failure began; 0: at the end */
     bool steps_lack_state; /* the nodes are not asked for it */
     /* Gets the last values of host_states.h as lines HOST<tab>NAME<tab>VALUE.
      * Only for a replay. May be NULL. */

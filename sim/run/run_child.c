@@ -97,10 +97,11 @@ look_again(RunBody *work, RunOptions *options, const RunResult *first,
     g_autoptr(GError) wrong = NULL;
 
     options->tail = run_files_tail(first);
+    options->steps_around = options->tail.until;
     if (!work->scenario->expect.commands && !options->trace_steps) {
         options->trace_steps = true;
         options->steps_from = run_files_steps_from(
-            first->events, first->virtual_ns, first->virtual_ns);
+            first->events, first->virtual_ns, options->steps_around);
     }
     if (options->trace_steps) {
         int status = look(work, options, area, &wrong);

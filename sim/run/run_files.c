@@ -335,7 +335,7 @@ run_files_new(const RunOptions *options, const Scenario *scenario,
     }
     if (folder != NULL && options->trace_steps) {
         files->steps = trace_steps_new(
-            about, options->steps_from,
+            about, options->steps_from, options->steps_around ?: SIM_NEVER,
             options->steps_lack_state
                 ? "The nodes' fields are missing, because the run differed or "
                   "crashed while they were shown."

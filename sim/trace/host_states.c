@@ -23,10 +23,20 @@ typedef struct Write {
     Token token; /* of the first SYNC that covers it, or 0 */
 } Write;
 
+/* A SYNC without an answer, or a timer that waits for one. */
+typedef struct Awaited {
+    Token token;
+    bool is_timer;
+    TimerId timer;
+    SimTime at;
+} Awaited;
+
 typedef struct Host {
     GHashTable *by_name; /* Value; NULL until the host is used */
     GQueue values;
-    GArray *writes; /* Write */
+    GArray *writes;  /* Write */
+    GArray *awaited; /* Awaited */
+    SimTime clock;   /* at its last input; SIM_NEVER: it does not run */
 } Host;
 
 struct HostStates {
@@ -56,6 +66,8 @@ host_of(HostStates *states, NodeId id)
         host->by_name =
             g_hash_table_new_full(g_str_hash, g_str_equal, NULL, value_free);
         host->writes = g_array_new(FALSE, FALSE, sizeof(Write));
+        host->awaited = g_array_new(FALSE, FALSE, sizeof(Awaited));
+        host->clock = SIM_NEVER;
     }
     return host;
 }
@@ -253,6 +265,8 @@ end_program(HostStates *states, NodeId id)
     }
     end_others(states, id, HOST_STATE_FIELD);
     end_others(states, id, HOST_STATE_TIMER);
+    g_array_set_size(host_of(states, id)->awaited, 0);
+    host_of(states, id)->clock = SIM_NEVER;
 }
 
 /* Only faults with a duration are in force. */
@@ -315,27 +329,81 @@ take_fact(HostStates *states, const Fact *fact)
     show_writes(states, fact->node);
 }
 
+static bool
+is_awaited(const GArray *awaited, Token token)
+{
+    for (unsigned i = 0; token != 0 && i < awaited->len; i++) {
+        if (g_array_index(awaited, Awaited, i).token == token) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Sets or drops the timers that have waited for the SYNC of @input. */
+static void
+take_synced(HostStates *states, NodeId id, const Input *input)
+{
+    GArray *awaited = host_of(states, id)->awaited;
+
+    for (unsigned i = 0; i < awaited->len;) {
+        Awaited one = g_array_index(awaited, Awaited, i);
+
+        if (one.token != input->synced.token) {
+            i++;
+            continue;
+        }
+        g_array_remove_index(awaited, i);
+        if (one.is_timer && input->synced.error == 0) {
+            set_timer(states, id, one.timer, one.at);
+        }
+    }
+}
+
+static void
+take_timers(HostStates *states, NodeId id, const Record *record)
+{
+    const Input *input = record->input;
+    GArray *awaited = host_of(states, id)->awaited;
+    /* A timer ends when it is due, unless the step sets it again. */
+    bool ends = input->kind == INPUT_TIMER;
+
+    if (input->kind == INPUT_SYNCED) {
+        take_synced(states, id, input);
+    }
+    for (unsigned i = 0; i < record->fx->count; i++) {
+        const Effect *effect = &record->fx->items[i];
+        Awaited one = {effect->after, true, effect->timer.id, effect->timer.at};
+
+        if (effect->kind == EFFECT_SYNC) {
+            one = (Awaited){.token = effect->sync.token};
+            g_array_append_val(awaited, one);
+        } else if (effect->kind != EFFECT_TIMER) {
+            continue;
+        } else if (is_awaited(awaited, effect->after)) {
+            g_array_append_val(awaited, one);
+        } else {
+            set_timer(states, id, one.timer, one.at);
+            ends = ends && one.timer != input->timer.id;
+        }
+    }
+    if (ends) {
+        set_timer(states, id, input->timer.id, SIM_NEVER);
+    }
+}
+
 void
 host_states_observe(HostStates *states, const Record *record,
                     HostStateVisit *changed, void *user)
 {
     NodeId id = event_cell(record->event);
-    /* A timer ends when it is due, unless the step sets it again. */
-    bool ends = record->input != NULL && record->input->kind == INPUT_TIMER;
 
     states->step = record->number;
     states->changed = changed;
     states->user = user;
-    for (unsigned i = 0; record->fx != NULL && i < record->fx->count; i++) {
-        const Effect *effect = &record->fx->items[i];
-
-        if (effect->kind == EFFECT_TIMER) {
-            set_timer(states, id, effect->timer.id, effect->timer.at);
-            ends = ends && effect->timer.id != record->input->timer.id;
-        }
-    }
-    if (ends) {
-        set_timer(states, id, record->input->timer.id, SIM_NEVER);
+    if (record->input != NULL) {
+        host_of(states, id)->clock = record->input->now;
+        take_timers(states, id, record);
     }
     if (record->state.data != NULL) {
         take_fields(states, id, record->state);
@@ -354,6 +422,13 @@ host_states_each(const HostStates *states, HostStateVisit *visit, void *user)
 
             visit(user, id, value->name, value->text);
         }
+        if (states->hosts[id].by_name != NULL &&
+            states->hosts[id].clock != SIM_NEVER) {
+            g_autofree char *text = g_strdup_printf(
+                "%.6f s", (double)states->hosts[id].clock / 1e9);
+
+            visit(user, id, HOST_STATE_CLOCK_NAME, text);
+        }
     }
 }
 
@@ -369,6 +444,7 @@ host_states_free(HostStates *states)
     for (NodeId id = 0; states != NULL && id <= NODE_ID_MAX; id++) {
         g_clear_pointer(&states->hosts[id].by_name, g_hash_table_unref);
         g_clear_pointer(&states->hosts[id].writes, g_array_unref);
+        g_clear_pointer(&states->hosts[id].awaited, g_array_unref);
     }
     g_free(states);
 }

@@ -14,6 +14,8 @@
 #define HOST_STATE_TIMER    't'
 #define HOST_STATE_UNSYNCED 'w'
 #define HOST_STATE_FAULT    'x'
+/* Only host_states_each() has it. */
+#define HOST_STATE_CLOCK_NAME "cclock at last step"
 
 typedef struct HostStates HostStates;
 /* @value is NULL if the field has ended. Both texts are borrowed. */

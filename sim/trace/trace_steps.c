@@ -10,12 +10,12 @@
 #include "sim/util/mask.h"
 #include "sim/util/whole_file.h"
 
-/* A step keeps so many of its first lines, and of its last. A recovery may have
- * one for each entry of a log. */
+/* Lines that are kept at each end of a step. A recovery may have one for each
+ * entry of a log. */
 #define LINES_KEPT 40u
 /* Bytes of text. They take about a fifth in the page. */
 #define SIZE_MAX_KEPT ((size_t)40 << 20)
-/* The causes of the last so many requests are known, except for collisions. */
+/* Slots of the table that leads from an input to the step that caused it. */
 #define REQUESTS (1u << 18)
 
 typedef struct Request {
@@ -25,7 +25,7 @@ typedef struct Request {
 struct TraceSteps {
     TraceText *text;
     HostStates *states;
-    SimTime from;
+    SimTime from, around;
     const char *note;
     GString *lines, *step;
     GQueue kept; /* char *, one for each step */
@@ -33,6 +33,8 @@ struct TraceSteps {
     /* The last line about each value in the steps that were dropped. */
     GTree *before;
     bool dropped;
+    size_t late_count, late_size; /* of the steps after `around` */
+    bool ended;                   /* later steps are left out */
     Request requests[REQUESTS];
 };
 
@@ -45,7 +47,7 @@ request_of(TraceSteps *steps, InputKind kind, NodeId host, uint64_t id,
     return &steps->requests[*key % REQUESTS];
 }
 
-static void
+static Request *
 note_request(TraceSteps *steps, const Record *record, InputKind kind,
              NodeId host, uint64_t id)
 {
@@ -56,6 +58,7 @@ note_request(TraceSteps *steps, const Record *record, InputKind kind,
     if (kind != INPUT_MESSAGE || request->key != key) {
         *request = (Request){key, record->number};
     }
+    return request;
 }
 
 static void
@@ -67,7 +70,11 @@ note_requests(TraceSteps *steps, const Record *record)
         const Effect *effect = &record->fx->items[i];
 
         if (effect->kind == EFFECT_TIMER) {
-            note_request(steps, record, INPUT_TIMER, host, effect->timer.id);
+            Request *request = note_request(steps, record, INPUT_TIMER, host,
+                                            effect->timer.id);
+
+            /* While it waits for a SYNC, the earlier deadline may come. */
+            request->step = effect->after == 0 ? request->step : 0;
         } else if (effect->kind == EFFECT_SYNC) {
             note_request(steps, record, INPUT_SYNCED, host, effect->sync.token);
         } else if (effect->kind == EFFECT_READ) {
@@ -150,6 +157,10 @@ put_lines(TraceSteps *steps, const Record *record)
                                    count - 2 * LINES_KEPT);
         }
     }
+    if (record->death != NULL) {
+        g_string_append(steps->step, " the step did not end, so the fields "
+                                     "are those from before it\n");
+    }
     for (unsigned i = 0; i < record->fact_count; i++) {
         FactKind kind = record->facts[i].kind;
 
@@ -193,6 +204,13 @@ trace_steps_observe(TraceSteps *steps, const Record *record)
 {
     bool wanted = event_at(record->event) >= steps->from;
 
+    /* Steps after the time `around` displace at most half of the others. */
+    steps->ended |= (steps->kept.length == TRACE_STEPS_MAX &&
+                     steps->late_count >= TRACE_STEPS_MAX / 2) ||
+                    steps->late_size >= SIZE_MAX_KEPT / 2;
+    if (steps->ended) {
+        return;
+    }
     g_string_truncate(steps->step, 0);
     if (wanted) {
         put_head(steps, record);
@@ -206,6 +224,10 @@ trace_steps_observe(TraceSteps *steps, const Record *record)
     }
     g_queue_push_tail(&steps->kept, g_strdup(steps->step->str));
     steps->size += strlen(steps->step->str);
+    if (event_at(record->event) > steps->around) {
+        steps->late_count++;
+        steps->late_size += strlen(steps->step->str);
+    }
     while (steps->kept.length > TRACE_STEPS_MAX ||
            steps->size > SIZE_MAX_KEPT) {
         g_autofree char *first = g_queue_pop_head(&steps->kept);
@@ -224,6 +246,9 @@ beginning(const TraceSteps *steps)
     if (steps->note != NULL) {
         g_string_append_printf(out, "!%s\n", steps->note);
     }
+    g_string_append(out, steps->ended ? "!The last steps of the run are left "
+                                        "out, because it failed long before.\n"
+                                      : "");
     g_string_append(out, steps->dropped ? "#0 0 - - -\n" : "");
     for (GTreeNode *at = g_tree_node_first(steps->before); at != NULL;
          at = g_tree_node_next(at)) {
@@ -272,13 +297,15 @@ by_text(const void *left, const void *right, G_GNUC_UNUSED void *user)
 }
 
 TraceSteps *
-trace_steps_new(const TraceAbout *about, SimTime from, const char *note)
+trace_steps_new(const TraceAbout *about, SimTime from, SimTime around,
+                const char *note)
 {
     TraceSteps *steps = g_new0(TraceSteps, 1);
 
     steps->text = trace_text_new(about);
     steps->states = host_states_new();
     steps->from = from;
+    steps->around = around;
     steps->note = note;
     steps->lines = g_string_new(NULL);
     steps->step = g_string_new(NULL);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Writes the last steps of a run for its page, as text in gzip. The first
+/* Writes the steps of a run for its page, as text in gzip. The first
  * character of each line says what it is:
  *
  *     #STEP HOST TIME CLOCK CAUSE   begins a step. TIME is the true time and
@@ -25,9 +25,10 @@
 
 typedef struct TraceSteps TraceSteps;
 
-/* Steps before the time @from only count for the values. @note may be NULL. */
+/* Steps before the time @from only count for the values. Of too many steps,
+ * those before the time @around are kept. @note may be NULL. */
 TraceSteps *trace_steps_new(const TraceAbout *about, SimTime from,
-                            const char *note);
+                            SimTime around, const char *note);
 void trace_steps_observe(TraceSteps *steps, const Record *record);
 /* Writes TRACE_STEPS_FILE into @folder. On an error, returns false and sets
  * @error. */

@@ -35,6 +35,7 @@ trace_text_record(TraceText *text, GString *out, const Record *record)
     TraceLine *line = &text->line;
     NodeId self = event_cell(record->event);
     unsigned count = record->fx != NULL ? record->fx->count : 0;
+    unsigned first_change = count; /* of a file */
 
     line->out = out;
     line->at = event_at(record->event);
@@ -47,8 +48,14 @@ trace_text_record(TraceText *text, GString *out, const Record *record)
         print_input(line, record, self);
     }
     for (unsigned i = 0; i < count; i++) {
-        if (record->fx->items[i].after == 0) {
-            print_effect(line, record->input, &record->fx->items[i], self);
+        const Effect *effect = &record->fx->items[i];
+
+        if (effect->kind >= EFFECT_WRITE && effect->kind <= EFFECT_SYNC) {
+            first_change = MIN(first_change, i);
+        }
+        if (effect->after == 0 &&
+            (effect->kind != EFFECT_READ || i < first_change)) {
+            print_effect(line, record->input, effect, self);
         }
     }
     for (unsigned i = 0; i < record->fact_count; i++) {
@@ -56,10 +63,14 @@ trace_text_record(TraceText *text, GString *out, const Record *record)
             trace_fact_print(line, &record->facts[i]);
         }
     }
-    /* These are printed after the effects that they wait for. */
+    /* These are printed after the changes that they wait for or read. */
     for (unsigned i = 0; i < count; i++) {
-        if (record->fx->items[i].after != 0) {
-            print_waiting(line, &record->fx->items[i], self);
+        const Effect *effect = &record->fx->items[i];
+
+        if (effect->after != 0) {
+            print_waiting(line, effect, self);
+        } else if (effect->kind == EFFECT_READ && i > first_change) {
+            print_effect(line, record->input, effect, self);
         }
     }
     line->out = NULL;

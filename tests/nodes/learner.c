@@ -30,6 +30,9 @@ print_input(const Learner *learner, const Input *input)
                    (int)input->start.files[i].size);
         }
         break;
+    case INPUT_TIMER:
+        printf("timer %d", (int)input->timer.id);
+        break;
     case INPUT_SYNCED:
         printf("synced %d, error %d", (int)input->synced.token,
                input->synced.error);
@@ -99,9 +102,11 @@ ask(Learner *learner, Effects *fx)
         effects_sync(fx, token, (const char *[]){"with-hole", "empty"}, 2);
         break;
     case 7:
-        effects_timer(fx, 1, 0);
+        effects_timer(fx, 1, 1);
+        effects_timer(fx, 2, 0);
         break;
     case 8:
+        effects_timer(fx, 2, SIM_NEVER);
         effects_send(fx, link_datagram(learner->self), 32, &text, 1);
         break;
     case 9: /* node 2 does not run */
@@ -118,6 +123,7 @@ ask(Learner *learner, Effects *fx)
     case 12:
         effects_allocate(fx, "large", learner->fills ? LARGE_SIZE : 1);
         sync_file(fx, token, "large");
+        effects_timer(fx, 3, 1000 * SIM_S)->after = token;
         break;
     case 13:
         effects_write(fx, "large", 0, &text, 1);

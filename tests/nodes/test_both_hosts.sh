@@ -52,6 +52,15 @@ for kind in kill crash; do
     same $kind
 done
 
+# A timer that waits for a SYNC is shown only if that succeeds.
+expect 0 "$seedbed" replay run --until 30s
+says '^    timer 3  +1000.000000 s$'
+says '^    clock at last step 1[0-9]\.[0-9]+ s$'
+simulate 1 "" --set nodes.config.fills=1 --trace text
+expect 0 "$seedbed" replay run --until 30s
+says_not '^    timer 3 '
+grep -m 1 with-hole run/trace.txt | grep -q '> write' || fail "the trace has a read before its write"
+
 # Some seeds tell a wiped node that it is new, and halt it as a live peer would.
 rm -r disk/data live
 live KILL

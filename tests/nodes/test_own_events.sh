@@ -13,7 +13,7 @@ nodes:
   script: |
     sometimes("never\nseen", false)
     sometimes("a coin shows heads", chance(0.5))
-    sometimes("always", true)
+    sometimes("always")
     sometimes(("é"):rep(40), true)
 END
 expect 0 "$seedbed" run events.yaml --out run --trace text

@@ -61,6 +61,20 @@ for trap in crash change; do
     says '^#[0-9]+ 1 2\.0'
 done
 
+# A stop at the end is no stop.
+expect 1 "$seedbed" run forgetful.yaml --set duration=1s --set 'expect.criteria=[messages_sent <= 1]' --out late
+for end in step:99999 100s; do
+    expect 1 "$seedbed" replay late --until $end
+    says_not DIFFERENT
+done
+
+# A long run keeps the steps in which its failure began.
+expect 1 "$seedbed" run "$scenarios/raft-partition.yaml" --seed 7 --set duration=200s \
+    --set 'expect={criteria: [latency.max <= 1 ms]}' --out long
+steps long
+says '^#1 '
+says '^!The last steps of the run are left out'
+
 # A run that passes has steps only on request.
 expect 0 "$seedbed" run forgetful.yaml --set duration=1s --out passed
 [ ! -e passed/trace.steps.gz ] || fail "a run that passes has paid for its steps"
