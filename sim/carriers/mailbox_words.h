@@ -114,6 +114,8 @@ enum {
     MAILBOX_PROBE_MEMORY,
     /* MailboxLookup, the host that a program has looked for, a port or 0 */
     MAILBOX_PROBE_LOOKUP,
+    /* as MAILBOX_PROBE_STALL; the call after which the thread waits */
+    MAILBOX_PROBE_STARVE,
 };
 
 /* The values of those probes by name. */
@@ -127,6 +129,9 @@ typedef union __attribute__((may_alias)) MailboxFields {
     struct {
         uint64_t stream, process, is_open;
         uint64_t of_server; /* of the command beside the setting "exec" */
+        /* When the probe becomes PROBE_PRINTED, `stream` and `is_open` move
+         * here, where traces do not show them. */
+        uint64_t printed_stream, printed_open;
     } output;
     struct {
         uint64_t process, status, is_command, parent, end, delay;

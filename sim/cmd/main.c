@@ -31,6 +31,8 @@ static Command commands[] = {
      "run many seeds in parallel and sort the failures by kind", cmd_sweep},
     {"run", "SCENARIO", "run once; write a run folder and print a summary",
      cmd_run},
+    {"exec", "PROGRAM", "run a test binary; turn its flaky tests into seeds",
+     NULL},
     {.does = "Understand a failure, and check its fix"},
     {"report", "DIR", "write an HTML page about a test, a sweep or a run",
      cmd_report},

@@ -159,6 +159,7 @@ on_output(CommandCarrier *host, Effects *fx, unsigned index)
     Slice line = record_payload(probe);
     bool is_whole = mailbox_fields(probe)->output.is_open == 0;
     uint64_t of_server = mailbox_fields(probe)->output.of_server;
+    uint64_t stream = mailbox_fields(probe)->output.stream;
 
     if (host->history != NULL &&
         mailbox_fields(probe)->output.stream == MAILBOX_OUTPUT_HISTORY) {
@@ -174,6 +175,8 @@ on_output(CommandCarrier *host, Effects *fx, unsigned index)
     probe->probe.count = of_server != 0 ? probe->probe.count : 1;
     memset(probe->probe.values, 0, sizeof(probe->probe.values));
     mailbox_fields(probe)->output.of_server = of_server;
+    mailbox_fields(probe)->output.printed_stream = stream;
+    mailbox_fields(probe)->output.printed_open = !is_whole;
     if (line.size == 0) {
         probe->part_count = 1;
         probe->parts = effects_alloc(fx, sizeof(Slice));

@@ -287,13 +287,20 @@ on_process_end(CommandChecks *self, NodeId id, const Effect *probe)
 {
     uint64_t process = mailbox_fields(probe)->exit.process;
     uint64_t status = mailbox_fields(probe)->exit.status;
+    bool is_command = mailbox_fields(probe)->exit.is_command != 0;
 
     if (process == self->hosts[id].spinner) {
         self->hosts[id].spinner = 0;
     }
-    if (is_fatal((int)status)) {
+    if (is_command) {
+        self->outcome.ended = true;
+        self->outcome.status = (int)status;
+    }
+    if (is_fatal((int)status) &&
+        (is_command ||
+         !scenario_command_of(checks_scenario(self->checks), id)->may_crash)) {
         on_fatal_signal(self, id, probe);
-    } else if (mailbox_fields(probe)->exit.is_command != 0) {
+    } else if (is_command) {
         on_command_end(self, id, process, status,
                        mailbox_fields(probe)->exit.delay);
     }

@@ -62,6 +62,17 @@ call_words(GString *out, const uint64_t *values, Slice bytes)
 }
 
 static void
+starve_words(GString *out, const uint64_t *values, Slice bytes)
+{
+    const MailboxFields *fields = (const void *)values;
+
+    g_string_append_printf(out, "thread %" PRIu64 " loses %.3f ms after ",
+                           fields->stall.thread,
+                           (double)fields->stall.time / 1e6);
+    text_words(out, values, bytes);
+}
+
+static void
 exit_words(GString *out, const uint64_t *values, Slice bytes)
 {
     const MailboxFields *fields = (const void *)values;
@@ -128,6 +139,7 @@ static const CompanionProbe probes[] = {
     SAYS(MAILBOX_PROBE_PLACE, "place", text_words),
     SAYS(MAILBOX_PROBE_POINT, "point", text_words),
     SAYS(MAILBOX_PROBE_STALL, "stall", call_words),
+    SAYS(MAILBOX_PROBE_STARVE, "starve", starve_words),
     SAYS(MAILBOX_PROBE_MEMORY, "out of memory", text_words),
     SAYS(MAILBOX_PROBE_LEAK, "real CPU", text_words),
     SAYS(MAILBOX_PROBE_REFUSAL, "asked in vain", text_words),

@@ -237,6 +237,8 @@ struct TestOutput {
     char *about;         /* the test that the lines are about, or NULL */
     bool open;           /* a run of tests has begun and not ended */
     bool in_reason;      /* the previous line was part of a reason */
+    bool in_log;         /* the last REASON was none, see is_log() */
+    GHashTable *places;  /* "TEST FILE:LINE" that have printed, in Go */
     bool bailed_out;
     bool ticks, tick_failed; /* as Mocha prints them before its summary */
     bool lacks; /* a run of tests has counted failures without a name */
@@ -291,6 +293,29 @@ add_reason(TestOutput *output, const char *text, bool replaces)
         g_hash_table_insert(output->reasons, g_strdup(output->about),
                             g_strchug(g_strjoin(" ", old ?: "", text, NULL)));
     }
+}
+
+/* Go prints a log like a failed assertion, and a server may log on while the
+ * failed test stops it. So a line does not replace an earlier one if its place
+ * has printed before in this test, or if it begins with a time. */
+static bool
+is_log(TestOutput *output, const char *text)
+{
+    const char *end = strstr(text, ": ");
+    bool repeats;
+
+    if (output->about == NULL || end == NULL ||
+        g_str_has_prefix(text, "panic: ")) {
+        return false;
+    }
+    repeats = !g_hash_table_add(
+        output->places,
+        g_strdup_printf("%s %.*s", output->about, (int)(end - text), text));
+    return g_hash_table_contains(output->reasons, output->about) &&
+           (repeats ||
+            g_regex_match_simple("^: (\\d{4}[-/]\\d\\d[-/]\\d\\d[ T])?"
+                                 "\\d\\d:\\d\\d:\\d\\d",
+                                 end, G_REGEX_RAW, 0));
 }
 
 /* pytest names a failure twice, and may add an error of its teardown. Returns
@@ -603,13 +628,17 @@ act(TestOutput *output, Action action, const GMatchInfo *match, SimTime now)
         if (*name != '\0') {
             set_text(&output->about, name);
         }
+        output->in_log = output->framework == GO && is_log(output, text);
         /* Of a chain of exceptions, the first line of the last one counts. */
-        if (output->framework != PYTEST || !output->in_reason) {
+        if (output->framework == PYTEST ? !output->in_reason
+                                        : !output->in_log) {
             add_reason(output, text, true);
         }
         break;
     case MORE:
-        add_reason(output, text, false);
+        if (!output->in_log) {
+            add_reason(output, text, false);
+        }
         break;
     case PLAN:
         output->is_tap = true;
@@ -865,12 +894,14 @@ test_output_new(void)
 
     output->report = test_report_make();
     output->times = test_times_new();
-    output->colour =
-        scenario_command_pattern("\\x1b(\\[[\\d;:?]*[A-Za-z]|\\(B)", NULL);
+    output->colour = scenario_command_pattern(
+        "\\x1b(\\[[\\d;:?]*[A-Za-z]|\\(B)|\\x16", NULL);
     output->reasons =
         g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     output->sources =
         g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+    output->places =
+        g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     output->results =
         g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     return output;
@@ -883,6 +914,7 @@ test_output_free(TestOutput *output)
     test_times_free(output->times);
     g_hash_table_unref(output->reasons);
     g_hash_table_unref(output->sources);
+    g_hash_table_unref(output->places);
     g_hash_table_unref(output->results);
     test_report_clear(&output->report);
     g_queue_clear_full(&output->packages, free_package);

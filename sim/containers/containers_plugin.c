@@ -122,6 +122,7 @@ tell_stall(World *world, const Active *active, Cell *cell, bool ends)
     const Fault *fault = active->fault;
     MailboxStall stall = {.line = fault->number,
                           .ends = ends,
+                          .starves = fault->kind == FAULT_STARVE,
                           .salt = streams_key(world->shared->seed ^ fault->salt,
                                               "fault.stall", fault->number, 0),
                           .time = (SimTime)fault->amount};
@@ -185,6 +186,7 @@ plug_in(void)
             [FAULT_CALL_SLOW] = {.begin = begin_call, .end = end_call},
             [FAULT_CALL_ERROR] = {.begin = begin_call},
             [FAULT_STALL] = {.hit = begin_stall, .end = end_stall},
+            [FAULT_STARVE] = {.hit = begin_stall, .end = end_stall},
             [FAULT_MOVE] = {.hit = move},
             [FAULT_DROP_IDLE] = {.hit = drop_idle, .end = end_idle},
             [FAULT_REQUEST_RESET] = {.begin = world_requests_apply},

@@ -58,7 +58,10 @@ world_observe(World *world, Record *record)
     if (world->counts[FAULT_CONFIG].applied > 0 && record->input != NULL) {
         observe_config(world, record);
     }
-    if (world->counts[FAULT_STALL].applied > 0 && record->input != NULL) {
+    if (world->counts[FAULT_STALL].applied +
+                world->counts[FAULT_STARVE].applied >
+            0 &&
+        record->input != NULL) {
         observe_stall(world, record);
     }
     if (record->plain_facts && world->link_count == 0 && !world->multi_hop) {
@@ -110,21 +113,24 @@ observe_stall(World *world, const Record *record)
     for (unsigned i = 0; i < record->fx->count; i++) {
         const Effect *effect = &record->fx->items[i];
 
-        for (unsigned k = 0;
-             effect->kind == EFFECT_PROBE &&
-             effect->probe.id == MAILBOX_PROBE_STALL && k < world->plan->count;
+        for (unsigned k = 0; effect->kind == EFFECT_PROBE &&
+                             (effect->probe.id == MAILBOX_PROBE_STALL ||
+                              effect->probe.id == MAILBOX_PROBE_STARVE) &&
+                             k < world->plan->count;
              k++) {
             Active *active = &world->actives[k];
 
-            if (active->fault->kind == FAULT_STALL &&
-                active->fault->number == effect->probe.values[1]) {
+            if (active->fault->number != effect->probe.values[1]) {
+                continue;
+            }
+            active->mattered = true;
+            if (active->fault->kind == FAULT_STALL) {
                 Slice bytes = record_payload(effect);
                 g_autofree char *name = g_utf8_make_valid(
                     bytes.size > 0 ? (const char *)bytes.data : "?",
                     (gssize)MAX(bytes.size, 1));
 
                 active->hit = g_intern_string(name);
-                active->mattered = true;
             }
         }
     }

@@ -107,11 +107,12 @@ typedef struct MailboxScan {
 /* An INPUT_LOCAL from this channel has a MailboxStall. */
 #define MAILBOX_CHANNEL_STALL CHANNEL_MAX
 
-/* A line of the plan with the fault stall begins or ends. */
+/* A line of the plan with the fault stall or starve begins or ends. */
 typedef struct MailboxStall {
-    uint32_t line, ends;
+    uint32_t line;
+    uint16_t ends, starves;
     uint64_t salt;
-    SimTime time;       /* of the freeze */
+    SimTime time;       /* of the freeze, or the longest wait */
     char function[256]; /* a pattern; "": any */
 } MailboxStall;
 

@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 seedbed_SOURCES += %D%/cmd_translate.c
+seedbed_SOURCES += %D%/cmd_exec.c
+seedbed_SOURCES += %D%/exec_alone.c %D%/exec_alone.h
+seedbed_SOURCES += %D%/exec_suite.c %D%/exec_suite.h
 seedbed_SOURCES += %D%/cmd_maelstrom.c
 seedbed_SOURCES += %D%/replay_exec.c
 seedbed_SOURCES += %D%/retest_checkout.c

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The observers and the judges of a run with Linux programs. */
+#include <sys/uio.h>
+
 #include "sim/commands/command_carrier.h"
 #include "sim/commands/command_checks.h"
 #include "sim/commands/command_progress.h"
@@ -58,6 +60,29 @@ note_violator(RunObserver *observer, const Record *record)
     }
 }
 
+/* A reader that has gone does not end the run. */
+static void
+pass_output(const int streams[2], const Record *record)
+{
+    const Effect *probe;
+    unsigned at = 0;
+
+    while ((probe = record_next_probe(record, PROBE_BIT(PRINTED), &at))) {
+        const MailboxFields *fields = mailbox_fields(probe);
+        uint64_t stream = fields->output.printed_stream;
+        Slice line = record_payload(probe);
+        bool has_end = line.size == 1 && line.data[0] == '\n';
+        struct iovec parts[] = {
+            {(void *)line.data, line.size},
+            {"\n", !has_end && fields->output.printed_open == 0}};
+
+        if (stream == MAILBOX_OUTPUT_STDOUT ||
+            stream == MAILBOX_OUTPUT_STDERR) {
+            (void)!writev(streams[stream == MAILBOX_OUTPUT_STDERR], parts, 2);
+        }
+    }
+}
+
 static bool
 observe(RunObserver *observer, const Record *record, bool good)
 {
@@ -76,6 +101,9 @@ observe(RunObserver *observer, const Record *record, bool good)
         if (world_recovery_missed(engine_world(observer->engine), id)) {
             command_waits_not_back(observer->checks, id);
         }
+    }
+    if (observer->options->streams != NULL) {
+        pass_output(observer->options->streams, record);
     }
     explanation_observe(self->explanation, record);
     damaged_files_observe(self->damaged_files, record);

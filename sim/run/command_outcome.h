@@ -16,6 +16,8 @@ typedef struct CommandTrouble {
 
 typedef struct CommandOutcome {
     uint64_t tests_passed, tests_skipped;
+    bool ended; /* a command has; the last one with `status`, as of wait4() */
+    int status;
     CommandTrouble troubles[SCENARIO_GROUPS_MAX]; /* the first ones */
     unsigned trouble_count;
     struct {

@@ -122,6 +122,9 @@ typedef struct RunOptions {
     bool capture_pcap;   /* capture.pcap */
     bool capture_pcapng; /* capture.pcapng */
     const char *files;   /* their folder if there is no run folder; or NULL */
+    /* NULL, or two descriptors that get the exact bytes of the standard output
+     * and error of Linux programs. A repetition writes nothing. */
+    const int *streams;
     bool verbose;        /* print events to stderr as they happen */
     bool progress;       /* draw a line on stderr, which is a terminal */
     bool keep_going;     /* don't stop at the first violation */

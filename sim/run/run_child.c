@@ -148,6 +148,7 @@ look(RunBody *work, RunOptions *options, Area *area, GError **error)
             terminal_redraw("%s", "");
         }
         options->verbose = false; /* already printed */
+        options->streams = NULL;
         if (report.returned) {
             if (report.status >= RUN_BAD_ARGUMENTS) {
                 g_set_error(error, RUN_ERROR, 0, "%s", area->error);

@@ -28,6 +28,7 @@ refuses test -- true
 refuses translate compose.yaml
 refuses accept .
 refuses maelstrom test -w echo --bin /bin/cat
+refuses exec true
 refuses list calls
 refuses list compose
 

@@ -438,6 +438,17 @@ thread_wait_firmly(const void *key)
 }
 
 void
+thread_sleep_firmly(SimTime time)
+{
+    Thread *self = thread_current;
+
+    self->deadline.ring = time_out;
+    self->deadline.owner = self;
+    thread_alarm(&self->deadline, thread_after(time));
+    thread_wait_firmly(&self->deadline);
+}
+
+void
 thread_fork_space(Space *space)
 {
     assert(unborn == NULL && !space->born);

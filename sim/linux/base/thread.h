@@ -215,6 +215,7 @@ typedef struct Thread {
     bool meets_stop;  /* its process was stopped during its current call */
     int call_error;   /* that a fault has given to its current call, or 0 */
     const char *call; /* the name of its current or last system call, or NULL */
+    uint64_t calls;   /* so far */
     uint32_t futex_bits;
     FutexKey futex;
     struct Ready *ready; /* NULL unless the scheduler may choose it */
@@ -240,6 +241,8 @@ Thread *thread_find(int id);
 ThreadWoken thread_wait(const void *key, SimTime deadline);
 /* Like thread_wait(), but signals have to wait, as during a sync. */
 void thread_wait_firmly(const void *key);
+/* Lets the other threads run for @time. Signals have to wait. */
+void thread_sleep_firmly(SimTime time);
 /* Wakes all who wait for @key. They run later. */
 void thread_wake(const void *key);
 void thread_wake_one(Thread *thread, ThreadWoken why);

@@ -18,6 +18,7 @@
 #include "sim/linux/kernel/memory_limit.h"
 #include "sim/linux/kernel/point.h"
 #include "sim/linux/kernel/stall.h"
+#include "sim/linux/kernel/starve.h"
 #include "sim/linux/kernel/sys_clock.h"
 #include "sim/linux/kernel/sys_credentials.h"
 #include "sim/linux/kernel/trap.h"
@@ -81,7 +82,8 @@ handle(const Input *input)
     MailboxOrder order = mailbox_order(input);
 
     sys_clock_input(input);
-    if (stall_input(input) || volume_log_input(input) || tap_input(input)) {
+    if (starve_input(input) || stall_input(input) || volume_log_input(input) ||
+        tap_input(input)) {
         return;
     }
     if (order.kind != MAILBOX_ORDER_NONE) {

@@ -28,6 +28,7 @@ seedbed_linux_SOURCES += %D%/program_call.c %D%/program_call.h
 seedbed_linux_SOURCES += %D%/runtime_stack.c %D%/runtime_stack.h
 seedbed_linux_SOURCES += %D%/semaphores.c %D%/semaphores.h
 seedbed_linux_SOURCES += %D%/stall.c %D%/stall.h
+seedbed_linux_SOURCES += %D%/starve.c %D%/starve.h
 seedbed_linux_SOURCES += %D%/store_watch.c %D%/store_watch.h
 seedbed_linux_SOURCES += %D%/strace.c %D%/strace.h
 seedbed_linux_SOURCES += %D%/sys_credentials.c %D%/sys_credentials.h

@@ -28,6 +28,7 @@
 #include "sim/linux/kernel/program_call.h"
 #include "sim/linux/kernel/runtime_stack.h"
 #include "sim/linux/kernel/stall.h"
+#include "sim/linux/kernel/starve.h"
 #include "sim/linux/kernel/strace.h"
 #include "sim/linux/kernel/store_watch.h"
 #include "sim/linux/kernel/timer.h"
@@ -259,9 +260,12 @@ enter(void)
     } else if (verdict == YIELD_PREEMPT) {
         polling_preempt(BURST_SLICE_TIME);
     } else if (cause.si_signo == SIGSYS) {
+        long waits = thread_current->waits;
+
         call = cause.si_syscall;
         readings = vdso_rest();
         call = answer(call, readings) ? call : -1;
+        starve_after_call(thread_current->waits != waits);
     } else if (stall_hit(&cause)) {
         leave(call); /* only the stall itself may let other threads run */
     } else if (!emulation_run(&cause)) {

@@ -80,6 +80,7 @@ static _Alignas(4096) struct Library {
 };
 
 static unsigned readings;
+uint64_t vdso_readings_left = UINT64_MAX;
 
 static long
 read_clock(long clock, struct timespec *out)
@@ -88,7 +89,9 @@ read_clock(long clock, struct timespec *out)
     bool multi = machine_facts.cpus > 1;
     long result = SYS_clock_gettime;
 
+    vdso_readings_left -= vdso_readings_left > 0;
     if (++readings < (multi ? MULTI_CPU_READINGS_MAX : READINGS_MAX) &&
+        vdso_readings_left > 0 &&
         (wall || clock == CLOCK_MONOTONIC || clock == CLOCK_MONOTONIC_COARSE)) {
         border_now += readings % SLOW_READING_PERIOD == 0 ? SLOW_READING_TIME
                       : multi ? MULTI_CPU_READING_TIME

@@ -11,5 +11,7 @@ uintptr_t vdso_address(void);
 /* Call it at each system call. Returns how often clocks were read since the
  * previous one. */
 unsigned vdso_rest(void);
+/* Counts down with each reading. The one that makes it 0 is a system call. */
+extern uint64_t vdso_readings_left;
 
 #endif

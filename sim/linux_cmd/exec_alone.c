@@ -1,0 +1,154 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Runners differ in how they choose a test. A run shows which way is right. */
+#include "sim/linux_cmd/exec_alone.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "sim/checks/properties.h"
+#include "sim/run/run.h"
+#include "sim/run/run_interrupt.h"
+#include "sim/sweep/database/results_private.h"
+#include "sim/util/shell_word.h"
+
+typedef enum Runner { RUNNER_GO, RUNNER_RUST, RUNNER_COUNT } Runner;
+typedef enum Outcome { PASSES, FAILS, NOT_ALONE } Outcome;
+
+/* A subtest of Go runs with the test that it belongs to. */
+static char **
+filter_of(Runner runner, const char *test)
+{
+    g_autoptr(GStrvBuilder) words = g_strv_builder_new();
+    g_autofree char *pattern =
+        g_strdup_printf("-test.run=^%.*s$", (int)strcspn(test, "/"), test);
+
+    g_strv_builder_add(words, runner == RUNNER_GO ? "-test.v" : "--exact");
+    g_strv_builder_add(words, runner == RUNNER_GO ? pattern : test);
+    return g_strv_builder_end(words);
+}
+
+static Outcome
+try_seed(const RunOptions *options, const char *test)
+{
+    static RunResult result;
+    const char *text = result.properties;
+    size_t stem = strcspn(test, "/");
+    Outcome outcome = NOT_ALONE;
+    Property one;
+
+    if (run_scenario(options, &result, NULL) >= RUN_BAD_ARGUMENTS) {
+        return NOT_ALONE;
+    }
+    while (properties_read(&text, &one)) {
+        if (strcmp(one.kind, PROPERTIES_TEST) != 0) {
+            continue;
+        }
+        if (strncmp(one.name, test, stem) != 0) {
+            return NOT_ALONE;
+        }
+        if (strcmp(one.name, test) == 0 && one.failed > 0) {
+            outcome = FAILS;
+        } else if (outcome == NOT_ALONE) {
+            outcome = PASSES;
+        }
+    }
+    return outcome;
+}
+
+/* Returns the names of the tests that have failed. */
+static char **
+failed_tests(const char *folder)
+{
+    g_autofree char *path = g_build_filename(folder, RESULTS_FILE, NULL);
+    g_autoptr(GStrvBuilder) names = g_strv_builder_new();
+    Results *results = results_open(path, false, NULL);
+    sqlite3_stmt *rows =
+        results == NULL
+            ? NULL
+            : results_prepare(results,
+                              "SELECT name FROM properties WHERE kind = 'test'"
+                              "  AND failed > 0 ORDER BY failed DESC, name",
+                              NULL);
+
+    while (rows != NULL && sqlite3_step(rows) == SQLITE_ROW) {
+        g_strv_builder_add(names, results_column(rows, 0));
+    }
+    if (results != NULL) {
+        (void)results_end(results, rows, NULL);
+        results_close(results);
+    }
+    return g_strv_builder_end(names);
+}
+
+/* Tries seeds until the real time @until. Returns false if @runner does not run
+ * @test alone. */
+static bool
+search(const ExecSuite *suite, RunOptions options, Runner runner,
+       const char *test, const char *out, int64_t until)
+{
+    g_auto(GStrv) filter = filter_of(runner, test);
+    g_auto(GStrv) sets = exec_suite_sets(suite, filter);
+    g_autoptr(GString) words = g_string_new(NULL);
+    g_autofree char *name = g_strcanon(
+        g_strdup(test), G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS "_", '-');
+    g_autofree char *folder = g_build_filename(out, name, NULL);
+    g_autofree char *replay = shell_word_replay(folder);
+    Outcome outcome;
+
+    options.sets = sets;
+    options.seed = 1;
+    outcome = try_seed(&options, test);
+    if (outcome == NOT_ALONE) {
+        return false;
+    }
+    while (outcome != FAILS && g_get_monotonic_time() < until &&
+           run_interrupt_signal == 0) {
+        options.seed++;
+        outcome = try_seed(&options, test);
+    }
+    if (outcome != FAILS) {
+        printf("%s did not fail alone with %" PRIu64 " seeds\n", test,
+               options.seed);
+        return true;
+    }
+    for (char **word = filter; *word != NULL; word++) {
+        shell_word(words, *word);
+    }
+    printf("%s also fails alone, with --seed %" PRIu64 " and the arguments%s\n",
+           test, options.seed, words->str);
+    options.no_folder = false;
+    options.out = folder;
+    if (try_seed(&options, test) == FAILS) {
+        printf("  %s\n", replay);
+    }
+    return true;
+}
+
+void
+exec_alone_print(const ExecSuite *suite, const char *scenario,
+                 const char *folder, const char *out, int64_t budget)
+{
+    g_auto(GStrv) tests = failed_tests(folder);
+    unsigned count = g_strv_length(tests);
+    int64_t deadline = g_get_monotonic_time() + budget;
+    Runner runner = RUNNER_GO;
+    RunOptions options;
+
+    run_options_init(&options);
+    options.scenario = scenario;
+    options.no_folder = true;
+    run_interrupt_catch();
+    for (unsigned i = 0; i < count && run_interrupt_signal == 0; i++) {
+        int64_t now = g_get_monotonic_time();
+
+        /* The first test shows which runner it is. */
+        while (runner < RUNNER_COUNT &&
+               !search(suite, options, runner, tests[i], out,
+                       now + (deadline - now) / (count - i)) &&
+               i == 0) {
+            runner++;
+        }
+        (void)fflush(stdout);
+    }
+}

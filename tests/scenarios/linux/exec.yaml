@@ -1,0 +1,15 @@
+# `seedbed exec` runs this scenario with your program as the command of "tests".
+# Without --seed or --seeds, it leaves out the fault.
+title: A test suite on a loaded machine
+duration: 30 min
+nodes: {count: 1, script: return} # a scenario must have a node
+clients:
+  - name: tests
+    command: "true"
+    user: node
+    cpus: 4
+    log: {ignore: "^"} # the suite judges its own panics and crashes
+    tests: {tolerate: none, may_crash: true}
+faults:
+  timed: [{at: 0 s, kind: starve, nodes: tests, amount: 100 ms, for: 30 min}]
+end_when: [clients]
