@@ -682,6 +682,7 @@ command_checks_outcome(const Checks *checks, CommandOutcome *outcome)
     const CommandChecks *self = checks_family(checks, &command_checks_family);
 
     *outcome = self->outcome;
+    outcome->is_late = checks_now(checks) >= checks_scenario(checks)->duration;
     if (self->tests != NULL) {
         command_tests_count(self->tests, outcome);
     }

@@ -108,6 +108,25 @@ observe_config(World *world, const Record *record)
 }
 
 static void
+note_stall(Active *active, const Effect *probe)
+{
+    Slice bytes = record_payload(probe);
+    g_autofree char *name =
+        g_utf8_make_valid(bytes.size > 0 ? (const char *)bytes.data : "?",
+                          (gssize)MAX(bytes.size, 1));
+
+    active->mattered = true;
+    if (active->fault->kind == FAULT_STALL) {
+        active->hit = g_intern_string(name);
+        return;
+    }
+    active->waits.count++;
+    active->waits.thread = mailbox_fields(probe)->stall.thread;
+    active->waits.time = mailbox_fields(probe)->stall.time;
+    g_strlcpy(active->waits.call, name, sizeof active->waits.call);
+}
+
+static void
 observe_stall(World *world, const Record *record)
 {
     for (unsigned i = 0; i < record->fx->count; i++) {
@@ -120,17 +139,8 @@ observe_stall(World *world, const Record *record)
              k++) {
             Active *active = &world->actives[k];
 
-            if (active->fault->number != effect->probe.values[1]) {
-                continue;
-            }
-            active->mattered = true;
-            if (active->fault->kind == FAULT_STALL) {
-                Slice bytes = record_payload(effect);
-                g_autofree char *name = g_utf8_make_valid(
-                    bytes.size > 0 ? (const char *)bytes.data : "?",
-                    (gssize)MAX(bytes.size, 1));
-
-                active->hit = g_intern_string(name);
+            if (active->fault->number == effect->probe.values[1]) {
+                note_stall(active, effect);
             }
         }
     }

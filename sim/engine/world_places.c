@@ -7,9 +7,12 @@
 static WorldStrike
 strike_of(const World *world, const Active *active)
 {
-    WorldStrike strike = {active->fault->number, active->fault->at,
+    WorldStrike strike = {active->fault->number,
+                          active->fault->at,
                           .reached_by = active->reached_by,
-                          .leader = active->leader, .lasts = active->in_force};
+                          .waits = active->waits,
+                          .leader = active->leader,
+                          .lasts = active->in_force};
 
     if (active->reached_by != 0) {
         strike.at = world_plan_time(world, active->reached_at);

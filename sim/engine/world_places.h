@@ -19,6 +19,13 @@ typedef struct WorldPlace {
     char point[168];
 } WorldPlace;
 
+/* How often the fault starve has made a thread wait, and the last time. */
+typedef struct WorldWaits {
+    uint64_t count, thread;
+    SimTime time;
+    char call[24]; /* the system call before it */
+} WorldWaits;
+
 /* A line of the plan that had a target, and was no order. */
 typedef struct WorldStrike {
     unsigned number;
@@ -29,6 +36,7 @@ typedef struct WorldStrike {
     uint64_t targets;  /* has bit id % 64 for each */
     uint64_t peers;    /* the same bits for the other side */
     bool lasts;        /* it is in force at the end of the run */
+    WorldWaits waits;
 } WorldStrike;
 
 /* Plain data. */

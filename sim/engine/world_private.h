@@ -38,6 +38,7 @@ typedef struct Active {
     SimTime reached_at;
     const struct Exchange *exchange; /* the request at its point, or NULL */
     const char *hit; /* the function of a stall, interned; or NULL */
+    WorldWaits waits;
     NodeId replaces; /* the node for which an upgrade of images waits, or 0 */
     bool started;    /* the node `replaces` has started again */
     uint8_t *queued; /* the nodes whose images are replaced later, or NULL */

@@ -24,7 +24,7 @@
 
 typedef struct Exec {
     ExecGiven given;
-    char *seed, *seeds, *duration, *jobs, *out;
+    char *seed, *seeds, *duration, *jobs, *out, *retest;
     char *scenario;
     ExecSuite *suite;
 } Exec;
@@ -115,11 +115,10 @@ judge(const Exec *exec, const RunOptions *options, const RunResult *result)
         return 0;
     }
     print_refusals(result);
-    if (!result->commands.ended && result->virtual_ns >= 30 * 60 * SIM_S) {
-        command_complain(VERB,
-                         "the program has not ended after %.0f s of "
-                         "virtual time",
-                         (double)result->virtual_ns / 1e9);
+    if (!result->commands.ended && result->commands.is_late) {
+        command_complain(
+            VERB, "the program has not ended after %.0f s of virtual time",
+            (double)result->virtual_ns / 1e9);
         keep_failure(exec, *options, result);
         return STATUS_ENDLESS;
     }
@@ -190,14 +189,38 @@ add_option(GStrvBuilder *words, const char *option, const char *value)
     }
 }
 
+/* Runs another verb with the words of @builder. Exit code 2 would look like a
+ * panic of Go. */
+static int
+call(int (*verb)(int argc, char **argv), GStrvBuilder *builder)
+{
+    g_auto(GStrv) words = g_strv_builder_end(builder);
+    unsigned count = g_strv_length(words);
+    g_autofree char **copy = g_memdup2(words, (count + 1) * sizeof *words);
+    int status = verb((int)count, copy);
+
+    return status == RUN_UNKNOWN ? RUN_INTERNAL : status;
+}
+
+/* Each failure keeps its own arguments and variables. */
+static int
+retest(const Exec *exec)
+{
+    g_autoptr(GStrvBuilder) builder = g_strv_builder_new();
+
+    add_option(builder, "retest", exec->retest);
+    add_option(builder, "--jobs", exec->jobs);
+    add_option(builder, "--set", exec->suite->share);
+    return call(cmd_retest, builder);
+}
+
 static int
 sweep(const Exec *exec)
 {
     g_autoptr(GStrvBuilder) builder = g_strv_builder_new();
-    g_auto(GStrv) sets = exec_suite_sets(exec->suite, NULL), words = NULL;
+    g_auto(GStrv) sets = exec_suite_sets(exec->suite, NULL);
     g_autofree char *folder = folder_of(exec, "sweep");
     g_autofree char *alone = folder_of(exec, "alone");
-    g_autofree char **copy = NULL;
     int64_t began = g_get_monotonic_time();
     int status;
 
@@ -211,15 +234,13 @@ sweep(const Exec *exec)
         add_option(builder, "--set", *set);
     }
     g_strv_builder_add(builder, "--restart");
-    words = g_strv_builder_end(builder);
-    copy = g_memdup2(words, (g_strv_length(words) + 1) * sizeof *words);
-    status = cmd_sweep((int)g_strv_length(words), copy);
+    status = call(cmd_sweep, builder);
     if (status == RUN_VIOLATED) {
         exec_alone_print(
             exec->suite, exec->scenario, folder, alone,
             MAX((g_get_monotonic_time() - began) / 4, ALONE_LEAST));
     }
-    return status == RUN_UNKNOWN ? RUN_INTERNAL : status;
+    return status;
 }
 
 static int
@@ -234,6 +255,8 @@ cmd_exec(int argc, char **argv)
          "A..B"},
         {"for", 0, 0, G_OPTION_ARG_STRING, &exec.duration,
          "sweep for this time, such as 5min", "TIME"},
+        {"retest", 0, 0, G_OPTION_ARG_FILENAME, &exec.retest,
+         "check a fix: try the failures in DIR with this program", "DIR"},
         {"jobs", 'j', 0, G_OPTION_ARG_STRING, &exec.jobs,
          "number of worker processes (default: one per core)", "N"},
         {"env", 'e', 0, G_OPTION_ARG_STRING_ARRAY, &exec.given.variables,
@@ -275,6 +298,9 @@ cmd_exec(int argc, char **argv)
         exec.seeds = g_strdup(seeds);
     }
     exec.scenario = catalogue_find_shipped("linux/exec");
+    if (exec.retest != NULL) {
+        return retest(&exec);
+    }
     return exec.seeds != NULL || exec.duration != NULL ? sweep(&exec)
                                                        : run_once(&exec);
 }

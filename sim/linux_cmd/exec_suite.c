@@ -144,6 +144,7 @@ add_files(ExecSuite *suite, const ExecGiven *given, const char *here,
     add_item(shared, inside, program);
     g_ptr_array_add(suite->sets,
                     g_strdup_printf("clients.tests.share={%s}", shared->str));
+    suite->share = suite->sets->pdata[suite->sets->len - 1];
     return inside;
 }
 

@@ -16,6 +16,7 @@ typedef struct ExecGiven {
 
 typedef struct ExecSuite {
     char *name;         /* of the program, for folders */
+    const char *share;  /* the one of @sets with the program, or NULL */
     GPtrArray *words;   /* the command in the client */
     GPtrArray *sets;    /* "key=value", without the command */
     GPtrArray *inside;  /* files that come back: their paths in the client */

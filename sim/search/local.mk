@@ -11,6 +11,7 @@ libsim_a_SOURCES += %D%/forked_runs.c %D%/forked_runs.h
 libsim_a_SOURCES += %D%/mutate.c %D%/mutate.h
 libsim_a_SOURCES += %D%/shrink.c %D%/shrink.h
 libsim_a_SOURCES += %D%/shrink_aim.c
+libsim_a_SOURCES += %D%/shrink_starve.c
 libsim_a_SOURCES += %D%/shrink_baseline.c %D%/shrink_baseline.h
 libsim_a_SOURCES += %D%/shrink_budget.c
 libsim_a_SOURCES += %D%/shrink_expect.c %D%/shrink_expect.h

@@ -248,6 +248,15 @@ put_fault(GString *out, const Shrink *shrink, Fault fault,
     fault.peers = peers;
     words = plan_words(&fault, origin != SIM_NEVER ? origin : 0);
     g_string_append(out, words);
+    if (strike != NULL && strike->waits.count > 0) {
+        g_string_append_printf(
+            out,
+            ": %" PRIu64 " wait%s, thread %" PRIu64 " loses %.1f ms after %s()",
+            strike->waits.count,
+            strike->waits.count > 1 ? "s; in the last" : "",
+            strike->waits.thread, (double)strike->waits.time / 1e6,
+            strike->waits.call);
+    }
     if (strike != NULL && strike->leader != 0 && scenario->node_count > 1) {
         g_string_append_printf(out, " while n%u leads", strike->leader);
     }

@@ -153,6 +153,7 @@ shrink_search(Shrink *shrink)
     bool changed = true;
 
     if (shrink->answer.cost_ns > 0) {
+        shrink_starve(shrink);
         (void)rounds(shrink, promising, G_N_ELEMENTS(promising));
     }
     /* The details change when the run fails, and fewer trials are possible
