@@ -216,8 +216,10 @@ effects_sometimes(Effects *fx, const char *name, bool happened)
 {
     uint64_t value =
         happened ? PROBE_SOMETIMES_HAPPENED : PROBE_SOMETIMES_POSSIBLE;
+    size_t size = strlen(name);
+    void *copy = memcpy(effects_alloc(fx, size + 1), name, size + 1);
 
-    return effects_probe(fx, PROBE_SOMETIMES, &value, 1, slice_text(name));
+    return effects_probe(fx, PROBE_SOMETIMES, &value, 1, slice_of(copy, size));
 }
 
 Effect *

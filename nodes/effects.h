@@ -217,7 +217,7 @@ Effect *effects_probe(Effects *fx, uint32_t id, const uint64_t *values,
                       unsigned count, Slice payload);
 /* Names a rare event that good tests should meet, such as "recovers from a
  * peer". A sweep lists the events that have never @happened. So call it for
- * each with false at INPUT_START. A run counts 128 names of up to 55 bytes. */
+ * each with false at INPUT_START. @name is copied. A run counts 127 names. */
 Effect *effects_sometimes(Effects *fx, const char *name, bool happened);
 /* Ends the node. Effects behind this one, and those that still wait, are lost.
  * @reason, a line of at most 4096 bytes, goes into the trace or log. */

@@ -100,6 +100,8 @@ log_probe(const Effect *effect)
     };
     g_autoptr(GString) line = g_string_new("probe ");
 
+#define OWN_DATAGRAMS_MAX 4096u
+
     if (effect->probe.id < G_N_ELEMENTS(texts)) {
         g_string_append(line, texts[effect->probe.id]);
     } else {
@@ -196,14 +198,19 @@ take_note(Live *live, const Effect *send)
     return true;
 }
 
-/* The node gets the datagram in the next turn of the loop. */
+/* The node gets the datagram in the next turn of the loop, unless too many wait.
+ */
 static void
 send_to_self(Live *live, const Effect *send)
 {
     size_t size = effects_parts_size(send);
-    Input *input = g_malloc0(sizeof(Input) + size);
+    Input *input;
 
     g_assert(size <= DATAGRAM_MAX);
+    if (live->own.length >= OWN_DATAGRAMS_MAX) {
+        return;
+    }
+    input = g_malloc0(sizeof(Input) + size);
     effects_parts_gather(send, (uint8_t *)(input + 1));
     input->kind = INPUT_MESSAGE;
     input->message.link = send->send.link;

@@ -180,15 +180,21 @@ begin_files(Replay *replay)
     return true;
 }
 
+static bool
+has_changed(const RunFolder *folder)
+{
+    return !run_folder_own_build(folder) || folder->program != NULL ||
+           folder->host_changed || folder->scenario_edited ||
+           folder->plan_edited;
+}
+
 /* Moves the traces and captures to their places. Returns false after one line
  * if that fails. */
 static bool
 finish_files(Replay *replay)
 {
     const RunFolder *folder = replay->folder;
-    bool changed = !run_folder_own_build(folder) || folder->program != NULL ||
-                   folder->host_changed || folder->scenario_edited ||
-                   folder->plan_edited;
+    bool changed = has_changed(folder);
     /* A replay that is cut may have diverged since its last checkpoint. */
     RunFilesStanding standing = !replay->same || (changed && replay->cut)
                                     ? RUN_FILES_OTHER
@@ -308,6 +314,12 @@ replay_folder(Replay *replay, SimTime until)
     }
     replay->cut = until < replay->folder->virtual_ns;
     replay->same = run_folder_is_same(replay->folder, &replay->result, until);
+    /* The original would have stopped at this violation. */
+    if (replay->cut && !visits && given->gdb == NULL &&
+        !replay->folder->keep_going && replay->result.violation_count > 0 &&
+        replay->result.events < replay->folder->events) {
+        replay->same = false;
+    }
     if (!finish_files(replay)) {
         return RUN_INTERNAL;
     }
@@ -633,10 +645,14 @@ say_end(const Replay *replay)
         return;
     }
     digest_text(result->digest, digest);
-    fprintf(replay->out, "the same%s: %s, %" PRIu64 " event%s, ",
-            replay->cut ? " so far" : "", words[result->verdict],
-            result->events, result->events == 1 ? "" : "s");
-    if (replay->folder->checkpoints->len > 0) {
+    fprintf(replay->out, "%s: %s, %" PRIu64 " event%s, ",
+            !replay->cut ? "the same"
+            : has_changed(replay->folder)
+                ? "perhaps not the same, because something has changed"
+                : "the same so far",
+            words[result->verdict], result->events,
+            result->events == 1 ? "" : "s");
+    if (result->checkpoints_alike > 0) {
         fprintf(replay->out, "%u of %u checkpoints alike, ",
                 result->checkpoints_alike, replay->folder->checkpoints->len);
     }
@@ -683,6 +699,13 @@ say_difference(const Replay *replay)
             folder->verdict == RUN_VIOLATED && result->verdict != RUN_VIOLATED;
     } else if (folder->host_changed) {
         reason = "files of this machine have changed";
+    } else if (replay->options.state_out != NULL && replay->cut &&
+               result->violation_count > 0) {
+        fputs(
+            "Perhaps a function that shows a node's state crashes, or changes "
+            "it. Replay without --until.\n",
+            replay->out);
+        return;
     }
     /* `run` would miss the failure again. The plan of a finding misses its
      * request if the times shift at all. */

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "nodes/hash.h"
 #include "nodes/service/call_facts.h"
 
 #define PROBES_COUNTED                                                         \
@@ -80,21 +81,33 @@ static void
 on_event(Reached *reached, Slice given, bool happened)
 {
     ReachedEvent event = {0};
+    /* A long name is cut, and ends with a hash of the whole. */
+    size_t most = sizeof(event.name) - sizeof("...abcd");
     const char *end;
     unsigned at = 0;
 
-    for (size_t i = 0; i < MIN(given.size, sizeof(event.name) - 1); i++) {
+    for (size_t i = 0; i < MIN(given.size, most); i++) {
         event.name[i] =
             g_ascii_iscntrl(given.data[i]) ? ' ' : (char)given.data[i];
     }
     (void)g_utf8_validate(event.name, -1, &end);
     event.name[end - event.name] = '\0';
+    if (given.size > most) {
+        g_snprintf(event.name + (end - event.name), sizeof("...abcd"),
+                   "...%04x",
+                   (unsigned)(hash_bytes(given.data, given.size, 0) & 0xffff));
+    }
     while (at < reached->event_count &&
            strcmp(reached->events[at].name, event.name) != 0) {
         at++;
     }
     if (event.name[0] == '\0' || at == REACHED_EVENTS_MAX) {
         return;
+    }
+    if (at == REACHED_EVENTS_MAX - 1) {
+        g_strlcpy(event.name, "(further names are not counted)",
+                  sizeof(event.name));
+        happened = false;
     }
     if (at == reached->event_count) {
         reached->events[reached->event_count++] = event;

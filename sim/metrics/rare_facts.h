@@ -13,7 +13,7 @@
 
 /* An event that a program has named with effects_sometimes(). */
 typedef struct ReachedEvent {
-    char name[56]; /* one line of UTF-8 */
+    char name[72]; /* one line of UTF-8 */
     uint64_t count;
 } ReachedEvent;
 

@@ -113,7 +113,7 @@ report_write_warned(const char *folder, const char *replay,
     report_command(out, folder, replay, warnings);
     put_history(out, data, folder);
     put_timeline(out, data);
-    has_steps = report_steps(out, data, folder, replay);
+    has_steps = report_steps(out, data, folder);
     report_log(out, log);
     put_refusals(out, data);
     put_charts(out, data);

@@ -10,8 +10,7 @@
 #define FILE_MAX ((size_t)32 << 20)
 
 bool
-report_steps(GString *out, const ReportData *data, const char *folder,
-             const char *replay)
+report_steps(GString *out, const ReportData *data, const char *folder)
 {
     g_autofree char *path = g_build_filename(folder, TRACE_STEPS_FILE, NULL);
     g_autoptr(GMappedFile) file = g_file_test(path, G_FILE_TEST_IS_REGULAR)
@@ -26,9 +25,7 @@ report_steps(GString *out, const ReportData *data, const char *folder,
     }
     coded = g_base64_encode((const guchar *)g_mapped_file_get_contents(file),
                             g_mapped_file_get_length(file));
-    g_string_append(out, "<section id=\"steps\" data-replay=\"");
-    html_text(out, replay);
-    g_string_append(out, "\" data-violation=\"");
+    g_string_append(out, "<section id=\"steps\" data-violation=\"");
     html_text(out, json_read_text(violation, "message"));
     g_string_append(out, "\" ");
     g_string_append_printf(

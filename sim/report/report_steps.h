@@ -6,9 +6,7 @@
 
 #include "sim/report/report_data.h"
 
-/* Returns false, and appends nothing, if @folder has no TRACE_STEPS_FILE.
- * @replay is the command for a replay. */
-bool report_steps(GString *out, const ReportData *data, const char *folder,
-                  const char *replay);
+/* Returns false, and appends nothing, if @folder has no TRACE_STEPS_FILE. */
+bool report_steps(GString *out, const ReportData *data, const char *folder);
 
 #endif

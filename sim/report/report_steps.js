@@ -19,6 +19,9 @@
     notes.textContent = `The steps cannot be read: ${error.message}`;
     return;
   }
+  // The page corrects its command if the folder has moved.
+  if (document.readyState === "loading") await new Promise(resolve => addEventListener("DOMContentLoaded", resolve));
+  const replay = document.getElementById("command").textContent;
   const steps = run.steps, opened = new Set(), openTables = new Set(), diagram = new StepDiagram(run);
   // A subject is a row of a program's table, a word with a number, a text in quotes, or a message.
   const tables = new Set([...run.values.keys()].map(name => /^f(\w+)\t/.exec(name)?.[1]).filter(Boolean));
@@ -150,7 +153,7 @@
     for (let place = cursor + 1; place < steps.length && effects.length < 8; place++) {
       if (steps[place].cause === step.number) effects.push(" ", stepLink(place, `${steps[place].number} (${hostName(steps[place].host)})`));
     }
-    const command = `${about.replay} --until step:${step.number} --gdb ${step.host}`;
+    const command = `${replay} --until step:${step.number} --gdb ${step.host}`;
     return [
       make("h3", "", step.number === 0 ? "Before the first step that is kept" : `Step ${step.number} at ${step.time} s, ${hostName(step.host)}`),
       make("p", "note", ...steps[cause].number === step.cause ? ["Caused by ", stepLink(cause), ` of ${hostName(steps[cause].host)}. `] : [],
@@ -217,9 +220,24 @@
     });
   }
 
+  // Of many nodes, one for each value of a field comes first, beginning with the fields that have few.
+  function chooseColumns() {
+    const own = steps[cursor].host, nodes = [...Array(nodeCount).keys()].map(i => i + 1), odd = [];
+    for (const [name, hosts] of nodeCount > COLUMNS_MAX ? run.values : []) {
+      const groups = new Map();
+      for (const host of name[0] === "f" ? nodes : []) {
+        const value = run.valueAt(hosts.get(host), cursor);
+        groups.set(value, [...groups.get(value) ?? [], host]);
+      }
+      if (groups.size > 1) odd.push([...groups.values()].map(group => group[0]));
+    }
+    const wanted = [own, Number(about.node), ...odd.sort((a, b) => a.length - b.length).flat(), ...nodes];
+    const columns = [...new Set(wanted.filter(host => host >= 1 && host <= nodeCount))].slice(0, COLUMNS_MAX).sort((a, b) => a - b);
+    return own > nodeCount && steps[cursor].changes.some(({name}) => name[0] === "f") ? [...columns, own] : columns;
+  }
+
   function showState() {
-    const own = steps[cursor].host, columns = [...Array(Math.min(nodeCount, COLUMNS_MAX)).keys()].map(i => i + 1);
-    if (own > columns.length && (own <= nodeCount || steps[cursor].changes.some(({name}) => name[0] === "f"))) columns.push(own);
+    const columns = chooseColumns();
     const heading = (text, body) => body.length > 0 ? [make("tr", "kind", Object.assign(make("th", "", text), {colSpan: columns.length + 1})), ...body] : [];
     const clock = host => {
       const places = run.ofHost.get(host) || [], last = places[lastUpTo(places, cursor)];
@@ -229,7 +247,7 @@
     return [
       make("h3", "", showsAll ? "All fields after this step " : "Fields that changed or differ ",
            link(showsAll ? "(fewer)" : "(all)", () => { showsAll = !showsAll; follow(); })),
-      make("table", "", tableRow("th", "", ...columns.map(host => link(hostName(host), () => go(cursor, `host:${host}`), "its steps"))),
+      make("table", "", tableRow("th", nodeCount > COLUMNS_MAX ? `${COLUMNS_MAX} of ${nodeCount} nodes` : "", ...columns.map(host => link(hostName(host), () => go(cursor, `host:${host}`), "its steps"))),
            ...valueRows("f", columns),
            ...heading("Each node's own clock, and its timers", [tableRow("td", "at its last step", ...columns.map(clock)), ...valueRows("t", columns)]),
            ...heading("Writes that are not durable yet", valueRows("w", columns))),
@@ -250,7 +268,7 @@
 
   const moves = [{text: "↑ row", key: "k", action: () => moveInList(-1)}, {text: "↓ row", key: "j", action: () => moveInList(1)},
                  {text: "← step", key: "h", action: () => go(cursor - 1)}, {text: "→ step", key: "l", action: () => go(cursor + 1)},
-                 {text: "failure", key: "f", action: () => go(failure)}];
+                 {text: about.violation ? "failure" : "end", key: "f", action: () => go(failure)}];
   const search = Object.assign(make("input"), {type: "search", placeholder: "words, or a step's number"});
   search.onchange = () => {
     const place = run.placeOf(Number(search.value));
@@ -261,11 +279,11 @@
   const title = make("h3"), rows = make("div", "rows"), detail = make("div", "detail");
   rows.style.paddingLeft = `${diagram.width}px`;
   if (steps[0].number === 0) {
-    run.notes.push(`Only the steps from ${steps[1]?.number} on are kept. For earlier ones, run ${about.replay} ` +
+    run.notes.push(`Only the steps from ${steps[1]?.number} on are kept. For earlier ones, run ${replay} ` +
                    "--trace steps --until TIME, and then seedbed report.");
   }
   if (about.violation && steps[steps.length - 1].time < about.since - 1e-5) {
-    run.notes.push(`These steps end before the failure. For later ones, run ${about.replay} --trace steps, and then seedbed report.`);
+    run.notes.push(`These steps end before the failure. For later ones, run ${replay} --trace steps, and then seedbed report.`);
   }
   notes.textContent = run.notes.concat("Click a value for its history, or a subject for the steps that mention it.").join(" ");
   section.append(about.violation ? make("p", "violation", ...withSubjects(about.violation)) : "", make("div", "moves", ...buttons, search),

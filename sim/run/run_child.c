@@ -94,7 +94,10 @@ look_again(RunBody *work, RunOptions *options, const RunResult *first,
            Area *area, GError **error)
 {
     const RunBody before = *work;
+    /* Another crash would free the text. */
+    g_autofree char *printed = g_strdup(before.death.printed);
     g_autoptr(GError) wrong = NULL;
+    int status;
 
     options->tail = run_files_tail(first);
     options->steps_around = options->tail.until;
@@ -104,8 +107,7 @@ look_again(RunBody *work, RunOptions *options, const RunResult *first,
             first->events, first->virtual_ns, options->steps_around);
     }
     if (options->trace_steps) {
-        int status = look(work, options, area, &wrong);
-
+        status = look(work, options, area, &wrong);
         if (work->interrupted ||
             (status < RUN_BAD_ARGUMENTS &&
              digest_equal(first->digest, area->result.digest) &&
@@ -116,9 +118,12 @@ look_again(RunBody *work, RunOptions *options, const RunResult *first,
             return status;
         }
         *work = before;
+        work->death.printed = printed;
         options->steps_lack_state = true;
     }
-    return look(work, options, area, error);
+    status = look(work, options, area, error);
+    work->death.printed = NULL;
+    return status;
 }
 
 /* Runs in a child process. If a node crashes that process, repeats the run, so

@@ -98,9 +98,12 @@ situation_observe(Situation *situation, const Record *record,
             record->input->kind == INPUT_START) {
             Host *host = &situation->nodes[id];
 
-            *host = (Host){.up = true,
-                           .since = situation->now,
-                           .incarnation = record->input->start.incarnation};
+            /* It may halt in its first step. */
+            *host =
+                (Host){.up = true,
+                       .halted = host->halted && host->since == situation->now,
+                       .since = situation->now,
+                       .incarnation = record->input->start.incarnation};
         }
         for (unsigned i = 0; i < record->fx->count; i++) {
             if (record->fx->items[i].kind == EFFECT_PROBE) {

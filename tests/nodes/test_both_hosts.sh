@@ -66,6 +66,7 @@ rm -r disk/data live
 live KILL
 for seed in 1 2 3 4 5 6 7 8; do
     simulate $seed "{at: 40 s, kind: disk-wipe, nodes: n1}, {at: 41 s, kind: crash, nodes: n1, for: 1 s}"
+    ! grep -q refuses stdout || "$seedbed" replay run --until 50s | grep -q '^  node 1 .*halted' || echo alive
     echo "$(grep 'told 0' simulated | tail -n 1), $(grep -c 'a live host refuses' stdout)"
 done | sort -u >starts
 printf '%s\n' "$(head -n 1 live), 1" 'told 0: start 2 at 0, 0' | diff - starts >&2 ||

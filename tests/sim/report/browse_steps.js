@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// browse_steps.js URL short|long: uses the pages that test_steps_browser.sh has made.
+// browse_steps.js URL short|long|many: uses the pages that test_steps_browser.sh has made.
 "use strict";
 const assert = require("assert");
 const {browse, command, run, until} = require("../../helpers/chromium.js");
@@ -67,8 +67,12 @@ async function long() {
   assert.match(await detail(), /count\s+\d{3,}/);
 }
 
+async function many() {
+  assert.match(await detail(), /9 of 50 nodes.*n30\s+leader\s+(1\s+){8}30/);
+}
+
 browse(process.argv[2], async () => {
   await until(`!!document.querySelector("#steps.ready")`);
-  await (process.argv[3] === "short" ? short() : long());
+  await {short, long, many}[process.argv[3]]();
   console.log("all is well");
 });

@@ -59,6 +59,9 @@ for trap in crash change; do
     steps $trap
     says "^!The nodes' fields are missing"
     says '^#[0-9]+ 1 2\.0'
+    says 'Assertion .*ticket < 20'
+    expect 1 "$seedbed" replay $trap --until 1900ms
+    says '^Perhaps a function that shows'
 done
 
 # A stop at the end is no stop.
