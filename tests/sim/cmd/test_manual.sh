@@ -85,7 +85,7 @@ YAML
 expect 1 "$seedbed" run crash.yaml --out run --trace text --trace binary \
     --trace perfetto --trace shiviz --capture pcap --capture pcapng
 section "$page" "RUN FOLDER" | terms |
-    grep -oE '[a-z_*]+\.[a-z-]+(\.zst)?|[a-z_]+/' | tr -d / | sort >named
+    grep -oE '[a-z_*]+\.[a-z-]+(\.zst|\.gz)?|[a-z_]+/' | tr -d / | sort >named
 for file in run/*; do
     grep -qxF "${file#run/}" named || fail "seedbed(1) does not name $file"
 done
@@ -94,7 +94,7 @@ while read -r file; do
     # Only some runs leave these, and pictures need gnuplot.
     linearizability.* | companion | libraries | declared | host_files.txt) ;;
     host_names.bin | host_caches* | messages.txt | output_without_faults.txt) ;;
-    kept | charts.csv | '*.dist' | '*.txt' | *.png | *.svg) ;;
+    kept | replayed | charts.csv | '*.dist' | '*.txt' | *.png | *.svg) ;;
     *) [ -e "run/$file" ] || fail "seedbed(1) names $file, which is not there" ;;
     esac
 done <named
