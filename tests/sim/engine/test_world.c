@@ -7,6 +7,7 @@
 
 #include "nodes/probes.h"
 #include "nodes/sometimes.h"
+#include "sim/util/streams.h"
 #include "tests/helpers/rig.h"
 
 /* Three nodes that send, write, sync and read all the time. */
@@ -116,6 +117,20 @@ line_of(unsigned index)
         crash ? "- {at: 700 ms, kind: crash, nodes: n1, for: 10 ms}\n" : "");
 }
 
+/* Returns a seed in which n1 goes on after a wipe. test_both_hosts.sh has the
+ * others. */
+static uint64_t
+seed_for(const char *plan)
+{
+    uint64_t seed = 7;
+
+    while (strstr(plan, "disk-wipe") != NULL &&
+           streams_key(seed, "wipe", 1, 0) % 2 == 0) {
+        seed++;
+    }
+    return seed;
+}
+
 START_TEST(every_kind_is_in_this_test)
 {
     for (unsigned kind = 1; kind < FAULT_KIND_COUNT; kind++) {
@@ -136,7 +151,7 @@ START_TEST(every_kind_is_applied_shows_heals_and_is_accounted)
     bool ends = strstr(kinds[_i].line, "for:") != NULL;
     g_autofree char *said =
         g_strdup_printf("+ fault n0 1 %s", fault_kind_name(kinds[_i].kind));
-    Rig *rig = rig_new(BUSY, plan, 7, busy);
+    Rig *rig = rig_new(BUSY, plan, seed_for(plan), busy);
     WorldCount count;
 
     rig_run(rig, 500 * SIM_MS);
@@ -419,7 +434,8 @@ START_TEST(a_disk_that_lied_is_not_started_again)
     };
 
     for (unsigned within = 0; within < 2; within++) {
-        Rig *rig = rig_new(scenarios[within], rows[_i].plan, 7, busy);
+        Rig *rig = rig_new(scenarios[within], rows[_i].plan,
+                           seed_for(rows[_i].plan), busy);
         bool out = within == 1 && rows[_i].kept_out;
 
         rig_run(rig, 700 * SIM_MS);
