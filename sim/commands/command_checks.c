@@ -295,6 +295,8 @@ on_process_end(CommandChecks *self, NodeId id, const Effect *probe)
     if (is_command) {
         self->outcome.ended = true;
         self->outcome.status = (int)status;
+        g_strlcpy(self->outcome.outside, self->hosts[id].refusals.outside,
+                  sizeof self->outcome.outside);
     }
     if (is_fatal((int)status) &&
         (is_command ||

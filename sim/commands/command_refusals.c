@@ -171,6 +171,10 @@ add(CommandRefusals *self, const MailboxFields *fields, Slice text,
         row.what, sizeof row.what,
         slice_of(text.data + fields->refusal.name_size + 1,
                  text.size - fields->refusal.name_size - 1));
+    if (row.kind == MAILBOX_REFUSAL_OUTSIDE) {
+        g_strlcpy(self->outside, row.what, sizeof self->outside);
+        return;
+    }
     /* Tests may skip themselves without an engine, so a pass says it, too. */
     if (row.kind == MAILBOX_REFUSAL_ENGINE) {
         const Scenario *scenario = checks_scenario(checks);
@@ -415,7 +419,7 @@ insert(CommandRefusal *rows, const CommandRefusal *row, NodeId host)
 {
     unsigned at = 0, alike = 0;
 
-    G_STATIC_ASSERT(SHOWN_MAX * (G_N_ELEMENTS(kinds) - 2) <
+    G_STATIC_ASSERT(SHOWN_MAX * (G_N_ELEMENTS(kinds) - 3) <
                     COMMAND_REFUSALS_SHOWN);
     for (; rows[at].host != 0 && rows[at].kind <= row->kind; at++) {
         alike += rows[at].kind == row->kind;

@@ -14,6 +14,7 @@ typedef struct CommandRefusals {
     uint64_t calls;    /* the host's count of system calls */
     bool restarted;    /* the host may have lost files of its own */
     bool has_suspects; /* false saves a walk at each message */
+    char outside[160]; /* the last MAILBOX_REFUSAL_OUTSIDE, or "" */
 } CommandRefusals;
 
 void command_refusals_clear(CommandRefusals *self);

@@ -296,12 +296,12 @@ add_reason(TestOutput *output, const char *text, bool replaces)
 }
 
 /* Go prints a log like a failed assertion, and a server may log on while the
- * failed test stops it. So a line does not replace an earlier one if its place
- * has printed before in this test, or if it begins with a time. */
+ * failed test stops it. So a line does not replace one of another place if its
+ * own place has printed before in this test, or if it begins with a time. */
 static bool
 is_log(TestOutput *output, const char *text)
 {
-    const char *end = strstr(text, ": ");
+    const char *end = strstr(text, ": "), *old;
     bool repeats;
 
     if (output->about == NULL || end == NULL ||
@@ -311,7 +311,8 @@ is_log(TestOutput *output, const char *text)
     repeats = !g_hash_table_add(
         output->places,
         g_strdup_printf("%s %.*s", output->about, (int)(end - text), text));
-    return g_hash_table_contains(output->reasons, output->about) &&
+    old = g_hash_table_lookup(output->reasons, output->about);
+    return old != NULL && strncmp(old, text, (size_t)(end - text) + 1) != 0 &&
            (repeats ||
             g_regex_match_simple("^: (\\d{4}[-/]\\d\\d[-/]\\d\\d[ T])?"
                                  "\\d\\d:\\d\\d:\\d\\d",

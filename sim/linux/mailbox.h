@@ -290,6 +290,7 @@ typedef enum MailboxRefusal {
     MAILBOX_REFUSAL_CONNECTION, /* an address, and where its host listens */
     MAILBOX_REFUSAL_HOST,   /* a name or an address, and why it leads nowhere */
     MAILBOX_REFUSAL_ENGINE, /* the path of Docker's socket */
+    MAILBOX_REFUSAL_OUTSIDE, /* a name or an address outside of the run */
     MAILBOX_REFUSAL_KINDS,
 } MailboxRefusal;
 

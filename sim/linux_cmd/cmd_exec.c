@@ -65,6 +65,11 @@ folder_of(const Exec *exec, const char *last)
 static void
 print_refusals(const RunResult *result)
 {
+    if (result->commands.outside[0] != '\0') {
+        command_complain(VERB,
+                         "a run has no internet, but the program asked for %s",
+                         result->commands.outside);
+    }
     for (const CommandRefusal *row = result->refusals; row->host != 0; row++) {
         if (!row->is_connection) {
             command_complain(VERB, "%s: %s", row->label, row->what);
@@ -105,6 +110,10 @@ judge(const Exec *exec, const RunOptions *options, const RunResult *result)
     if (result->interrupted) {
         command_complain(VERB, "interrupted");
         return RUN_INTERNAL;
+    }
+    if (result->left_out[0] != '\0') {
+        command_complain(VERB, "%.*s", (int)strcspn(result->left_out, "\n"),
+                         result->left_out);
     }
     if (result->commands.ended && status == 0) {
         if (result->commands.tests_skipped > 0 && !exec->given.variables) {

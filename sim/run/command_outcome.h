@@ -18,7 +18,8 @@ typedef struct CommandOutcome {
     uint64_t tests_passed, tests_skipped;
     bool ended; /* a command has; the last one with `status`, as of wait4() */
     int status;
-    bool is_late; /* the run has lasted for its whole duration */
+    char outside[160]; /* what its host last sought outside of the run, or "" */
+    bool is_late;      /* the run has lasted for its whole duration */
     CommandTrouble troubles[SCENARIO_GROUPS_MAX]; /* the first ones */
     unsigned trouble_count;
     struct {

@@ -10,6 +10,7 @@ heal-core                       is no fault, but the end of faults
 end-tests                       is no fault, but the end of a suite
 redraw                          only changes random numbers
 call-slow call-error stall      need the calls and threads of a Linux program
+starve                          needs them, too
 move replace                    are the same as stop, except for containers
 dns drop-idle segment           need the sockets of a Linux program
 request-.*                      need a protocol that Seedbed reads

@@ -118,6 +118,9 @@ look_up(const char *name, size_t size, Ip *ips, unsigned room)
     NodeId host = 0;
     int count = find(name, size, ips, room, &host);
 
+    if (host == 0 && count == -NO_NAME && size == 4) {
+        refusal_note(MAILBOX_REFUSAL_OUTSIDE, "%s", name);
+    }
     if (host == 0 || !host_table_is_live()) {
         return count;
     }

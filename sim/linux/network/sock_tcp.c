@@ -135,6 +135,14 @@ begin(Sock *sock, const SockAddress *to)
         sock->forwarding = forwarding_find(SOCK_STREAM, header.to, to->port, 0);
         result = sock->forwarding.host != 0 ? 0 : result;
     }
+    if (result > 0 || result == -ENETUNREACH) {
+        Fifo text = {0};
+
+        sock_address_print(&text, to);
+        refusal_note(MAILBOX_REFUSAL_OUTSIDE, "%.*s", (int)text.size,
+                     fifo_bytes(&text));
+        fifo_clear(&text);
+    }
     if (result != 0 || (result = sock_bind_any(sock)) != 0) {
         return result < 0 ? result : -ENETUNREACH;
     }

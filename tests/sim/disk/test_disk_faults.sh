@@ -54,7 +54,7 @@ while read -r line; do
     effect='1 1 1'
     case $kind in
     call-* | request-*) continue ;; # test_points.sh and test_tries.sh have them
-    clock-step | stall | dns | drop-idle | segment | end-tests) # Raft never looks at the wall clock, and is no Linux program
+    clock-step | stall | starve | dns | drop-idle | segment | end-tests) # Raft never looks at the wall clock, and is no Linux program
         effect='1 1 0'
         ;;
     memory) # the example leaves more memory than the clients need

@@ -102,6 +102,7 @@ static const struct {
     {FAULT_DROP_IDLE, "nodes: n1, amount: 1 ms, for: 300 ms", NULL, false},
     {FAULT_SEGMENT, "nodes: n1, amount: 1 B, for: 300 ms", NULL, false},
     {FAULT_STALL, "nodes: n1, amount: 1 s, for: 300 ms", NULL, false},
+    {FAULT_STARVE, "nodes: n1, amount: 1 s, for: 300 ms", NULL, false},
 };
 
 static char *

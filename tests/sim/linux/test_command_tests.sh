@@ -34,6 +34,15 @@ prints 1 'TestA/b: a_test.go:5: lost 3 of 4$' <<'END'
 panic: oh [recovered]
 END
 says '0 passed, 2 failed'
+prints 1 'TestA: a_test.go:5: lost 2$' <<'END'
+--- FAIL: TestA (0.00s)
+    log.go:9: started
+    a_test.go:5: lost 1
+    a_test.go:5: lost 2
+    log.go:9: stopped
+        at once
+    server.go:3: 2026/01/01 00:00:00 bye
+END
 echo '=== RUN   TestA' | prints 2 'output ends before'
 prints 1 'm::b: panicked at t.rs:1:2: oh$' <<'END'
 running 2 tests

@@ -289,7 +289,7 @@ static const struct {
      "call-slow, call-error, stall, move, dns, drop-idle, segment, "
      "request-reset, "
      "request-close, request-503, request-silence, request-outage, replace, "
-     "request-delay, request-twin, end-tests"},
+     "request-delay, request-twin, end-tests, starve"},
     {"faults:\n  timed:\n    - {amount: 1 s, period: 1 s, at: 1 s, kind: "
      "block, nodes: one}\n",
      NULL,

@@ -1,0 +1,68 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# `seedbed exec` stands in for a test binary, and leads from a flaky suite to one wait.
+# shellcheck disable=SC2016  # for the shell in the run
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+requires_commands
+disable_tools gnuplot
+mkdir "$folder/project" "$folder/one" "$folder/other"
+cd "$folder/project"
+echo data >given
+
+tells() {
+    grep -qE -- "$1" "$folder/stderr" || fail "stderr does not say '$1': $(cat "$folder/stderr")"
+}
+
+# Both streams keep their bytes. Files come back only on request.
+expect 0 "$seedbed" exec -o ../out --keep made sh -c \
+    'cat given; printf "\026a\0b\n\n\377"; printf error >&2; echo 1 >made; echo 2 >lost'
+printf 'data\n\026a\0b\n\n\377' | cmp -s - ../stdout || fail "stdout: $(od -c ../stdout)"
+printf error | cmp -s - ../stderr || fail "stderr: $(cat ../stderr)"
+[ "$(echo *)" = 'given made' ] && [ ! -e ../out ] || fail "files: $(ls . ..)"
+expect 0 "$seedbed" exec sh -c 'echo counts >"${1#*=}"' -test.gocoverdir=/gone - "-test.coverprofile=$folder/cover"
+[ "$(cat ../cover)" = counts ] || fail "the profile has not come back"
+
+SECRET=1 NAMED=2 RUST_LOG=3 expect 0 "$seedbed" exec -e NAMED -e 'SET=a: "b"' sh -c 'echo "${SECRET:-}/$NAMED/$RUST_LOG/$SET"'
+says '^/2/3/a: "b"$'
+
+# The exit status is the program's, unless Seedbed cannot run it.
+expect 7 "$seedbed" exec -o ../out sh -c 'echo once; exit 7'
+[ "$(cat ../stdout)" = once ] || fail "the output is repeated"
+tells '^seedbed exec: seed 1 fails without faults; to repeat it: .* replay '
+expect 134 "$seedbed" exec -o ../out sh -c 'kill -ABRT $$'
+expect 0 "$seedbed" exec sh -c 'sh -c "kill -ABRT \$\$"; echo "panic: caught"'
+expect 124 "$seedbed" exec -o ../out --set duration=200s sleep 500
+expect 2 "$seedbed" exec -o ../out getent hosts example.org
+tells 'no internet, but the program asked for example.org'
+expect 254 "$seedbed" exec ./missing
+expect 254 "$seedbed" exec --seed x true
+expect 254 "$seedbed" exec --
+
+# The path of the binary makes no difference, and a folder outlives it.
+build() {
+    ${CC:-cc} -pthread -o ../one/suite "$@" "$srcdir/tests/sim/linux/hasty_suite.c"
+}
+build
+cp ../one/suite ../other
+expect 0 "$seedbed" exec ../one/suite
+for place in one other; do
+    expect 1 "$seedbed" exec --seeds 1..150 -o ../$place/out ../$place/suite
+    says '^  test: hasty: .*too late$'
+    says_not 'test: calm: '
+    says '^hasty also fails alone, with --seed [0-9]+ and the arguments --exact hasty$'
+    grep '"digest"' ../$place/out/*/alone/hasty/run.json >../$place/digest
+done
+cmp -s ../one/digest ../other/digest || fail "the digest depends on the path"
+seed=$(sed -n 's/.*alone, with --seed \([0-9]*\) .*/\1/p' ../stdout)
+expect 101 "$seedbed" exec --seed "$seed" -o ../out ../one/suite --exact hasty
+alone=$(echo ../other/out/*/alone/hasty)
+rm ../other/suite
+expect 1 "$seedbed" replay "$alone"
+says '^the same: VIOLATED'
+
+expect 1 "$seedbed" exec --retest "$alone" ../one/suite
+expect 0 "$seedbed" shrink "$alone"
+says ': [12] waits?[,;].* thread [0-9]+ loses [0-9.]+ ms after [a-z_]+\(\)'
+build -DPATIENCE=2000000
+expect 0 "$seedbed" exec --retest "$alone/shrunk" ../one/suite
