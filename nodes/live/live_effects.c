@@ -198,8 +198,8 @@ take_note(Live *live, const Effect *send)
     return true;
 }
 
-/* The node gets the datagram in the next turn of the loop, unless too many wait.
- */
+/* The node gets the datagram in the next turn of the loop, unless too many
+ * wait. */
 static void
 send_to_self(Live *live, const Effect *send)
 {

@@ -7,8 +7,8 @@
 #include "sim/linux_cmd/exec_suite.h"
 
 /* Prints a line about each test that has failed in the sweep in @folder. A run
- * in which it fails alone gets a folder below @out. All tests together take about
- * @budget microseconds. */
+ * in which it fails alone gets a folder below @out. All tests together take
+ * about @budget microseconds. */
 void exec_alone_print(const ExecSuite *suite, const char *scenario,
                       const char *folder, const char *out, int64_t budget);
 

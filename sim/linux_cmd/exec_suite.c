@@ -36,8 +36,8 @@ is_below(const char *path, const char *folder)
            strchr("/", path[strlen(folder)]) != NULL;
 }
 
-/* Returns the nearest folder from @here upwards that has the file @name, or NULL.
- */
+/* Returns the nearest folder from @here upwards that has the file @name, or
+ * NULL. */
 static char *
 folder_with(const char *here, const char *name)
 {
@@ -82,7 +82,8 @@ add_variable(void *name, void *value, void *items)
     return FALSE;
 }
 
-/* In the order of their names, so that the shell's order makes no difference. */
+/* In the order of their names, so that the shell's order makes no
+ * difference. */
 static char *
 variables_set(char **named)
 {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Turns the command line of a test binary into keys for the scenario linux/exec.
- * They do not depend on the temporary paths of `go test`. */
+/* Turns the command line of a test binary into keys for the scenario
+ * linux/exec. They do not depend on the temporary paths of `go test`. */
 #ifndef SEEDBED_EXEC_SUITE_H
 #define SEEDBED_EXEC_SUITE_H
 

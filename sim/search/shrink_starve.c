@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Bisects the end of a fault starve, and then its beginning. An earlier end
- * keeps the run the same up to there. So the last wait that remains is needed. */
+ * keeps the run the same up to there. So the last wait that remains is
+ * needed. */
 #include "sim/search/shrink_private.h"
 
-/* A kernel learns of a fault only between its steps, which take up to twice this
- * time. */
+/* A kernel learns of a fault only between its steps, which take up to twice
+ * this time. */
 #define GRAIN (100 * SIM_US)
 
 typedef struct Window {

@@ -6,7 +6,8 @@
 
 #include "sim/linux/base/thread.h"
 
-/* Call it with each input. Returns true if the input was only for this fault. */
+/* Call it with each input. Returns true if the input was only for this
+ * fault. */
 bool starve_input(const Input *input);
 /* Call it after each system call. May wait. */
 void starve_after_call(bool has_slept);
