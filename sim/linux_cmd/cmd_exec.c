@@ -166,7 +166,8 @@ run_once(const Exec *exec)
         return RUN_BAD_ARGUMENTS;
     }
     options.scenario = exec->scenario;
-    options.sets = sets = exec_suite_sets(exec->suite, NULL);
+    sets = exec_suite_sets(exec->suite, NULL);
+    options.sets = sets;
     options.streams = streams;
     options.no_folder = true;
     if (exec->suite->inside->len > 0) {

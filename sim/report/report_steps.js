@@ -282,7 +282,7 @@
     run.notes.push(`Only the steps from ${steps[1]?.number} on are kept. For earlier ones, run ${replay} ` +
                    "--trace steps --until TIME, and then seedbed report.");
   }
-  if (about.violation && steps[steps.length - 1].time < about.since - 1e-5) {
+  if (about.violation && Number(steps[steps.length - 1].time) < Number(about.since) - 1e-5) {
     run.notes.push(`These steps end before the failure. For later ones, run ${replay} --trace steps, and then seedbed report.`);
   }
   notes.textContent = run.notes.concat("Click a value for its history, or a subject for the steps that mention it.").join(" ");

@@ -2,6 +2,8 @@
 /* Says in one sentence how to cause the failure. Any fault is next to some
  * call, so a call is named only if the failure goes away when the last fault is
  * moved past it. */
+#include <inttypes.h>
+
 #include "sim/scenario/plan_point.h"
 #include "sim/scenario/plans/plan_words.h"
 #include "sim/search/shrink_private.h"
