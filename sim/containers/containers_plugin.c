@@ -125,7 +125,8 @@ tell_stall(World *world, const Active *active, Cell *cell, bool ends)
                           .starves = fault->kind == FAULT_STARVE,
                           .salt = streams_key(world->shared->seed ^ fault->salt,
                                               "fault.stall", fault->number, 0),
-                          .time = (SimTime)fault->amount};
+                          .time = (SimTime)fault->amount,
+                          .lasts = fault->duration};
 
     g_strlcpy(stall.function, fault->function ?: "", sizeof stall.function);
     tell_kernel(world, cell, MAILBOX_CHANNEL_STALL, &stall, sizeof stall);

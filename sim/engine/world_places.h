@@ -23,7 +23,7 @@ typedef struct WorldPlace {
 typedef struct WorldWaits {
     uint64_t count, thread;
     SimTime time;
-    char call[24]; /* the system call before it */
+    char call[96]; /* the system call before it, and perhaps its caller */
 } WorldWaits;
 
 /* A line of the plan that had a target, and was no order. */

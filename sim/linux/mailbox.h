@@ -46,6 +46,7 @@ typedef enum MailboxRequest {
      * turn back only if the inputs are lost. */
     MAILBOX_REQUEST_REWIND = 1,
     MAILBOX_REQUEST_PLACE,   /* fill in MailboxView.place */
+    MAILBOX_REQUEST_CALLER,  /* the same, with a function of the user */
     MAILBOX_REQUEST_CORE,    /* write a core file of the MailboxView */
     MAILBOX_REQUEST_SCAN,    /* fill in the result of the MailboxScan */
     MAILBOX_REQUEST_ENTRIES, /* fill in the result of the MailboxEntries */
@@ -113,6 +114,7 @@ typedef struct MailboxStall {
     uint16_t ends, starves;
     uint64_t salt;
     SimTime time;       /* of the freeze, or the longest wait */
+    SimTime lasts;      /* the fault, or 0 */
     char function[256]; /* a pattern; "": any */
 } MailboxStall;
 

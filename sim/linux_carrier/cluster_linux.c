@@ -442,6 +442,8 @@ look(Machine *self, uint32_t request, const char *core_folder)
 
     if (request == MAILBOX_REQUEST_PLACE) {
         core_file_name_place(pid, view);
+    } else if (request == MAILBOX_REQUEST_CALLER) {
+        core_file_name_caller(pid, view);
     } else if (request == MAILBOX_REQUEST_CORE && core_folder != NULL) {
         if (debugger_attaches_to(self->debugger, &(pid_t){0}) != NULL) {
             debugger_look(self->debugger, pid, core_file_list_symbols);

@@ -17,6 +17,7 @@
 
 #include "sim/carriers/debugger.h"
 #include "sim/linux_carrier/call_frame.h"
+#include "sim/linux_carrier/function_table.h"
 #include "sim/linux_carrier/go_symbols.h"
 #include "sim/linux_util/pinned_copies.h"
 #include "sim/util/backtrace.h"
@@ -225,6 +226,45 @@ own_frame(const Target *self, const gregset_t general)
         }
     }
     return NULL;
+}
+
+/* The same for Go, whose frames are a list that begins at rbp. */
+static char *
+own_go_frame(const Target *self, const gregset_t general)
+{
+    uint64_t frame[2] = {(uint64_t)general[REG_RBP]}; /* the next, and rip */
+    const Mapping *file;
+    Elf64_Ehdr header;
+
+    for (unsigned i = 0;
+         i < FRAMES_MAX && peek(self, frame[0], frame, sizeof frame) &&
+         (file = file_at(self, frame[1])) != NULL &&
+         peek(self, file->start, &header, sizeof header);
+         i++) {
+        g_autofree char *path = path_of(self, file);
+        g_autoptr(GMappedFile) mapped = g_mapped_file_new(path, FALSE, NULL);
+        g_autofree char *name =
+            function_at(code_scan_contents(mapped),
+                        frame[1] - 1 - load_bias(self, file, &header), true);
+
+        if (name != NULL && !function_table_is_runtime(name)) {
+            return g_path_get_basename(name);
+        }
+    }
+    return NULL;
+}
+
+void
+core_file_name_caller(pid_t pid, MailboxView *view)
+{
+    Target self = target_open(pid);
+    gregset_t general = {0};
+    g_autofree char *name = NULL;
+
+    peek(&self, view->threads[0].general, general, sizeof general);
+    name = own_go_frame(&self, general) ?: own_frame(&self, general);
+    g_strlcpy(view->place, name ?: "", sizeof view->place);
+    target_close(&self);
 }
 
 void
@@ -521,6 +561,11 @@ core_file_list_symbols(G_GNUC_UNUSED pid_t pid, G_GNUC_UNUSED int file)
 
 void
 core_file_name_place(G_GNUC_UNUSED pid_t pid, G_GNUC_UNUSED MailboxView *view)
+{
+}
+
+void
+core_file_name_caller(G_GNUC_UNUSED pid_t pid, G_GNUC_UNUSED MailboxView *view)
 {
 }
 

@@ -79,6 +79,12 @@ weight_of(const GArray *all, const uint8_t *file, const Function *one)
     return one->own ? weights[MIN(steps, G_N_ELEMENTS(weights) - 1)] : 1;
 }
 
+bool
+function_table_is_runtime(const char *name)
+{
+    return g_regex_match_simple(RUNTIME_NAMES, name, G_REGEX_RAW, 0);
+}
+
 static GArray *
 read_table(const char *path, const char *name)
 {

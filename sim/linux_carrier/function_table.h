@@ -11,5 +11,7 @@
 /* Fills in the result of @request, whose descriptors are those of @pid. A file
  * may be damaged. Any thread may call it. */
 void function_table_answer(pid_t pid, MailboxEntries *request);
+/* Tells whether the function @name is of its language's own library. */
+bool function_table_is_runtime(const char *name);
 
 #endif

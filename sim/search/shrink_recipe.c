@@ -253,7 +253,7 @@ put_fault(GString *out, const Shrink *shrink, Fault fault,
     if (strike != NULL && strike->waits.count > 0) {
         g_string_append_printf(
             out,
-            ": %" PRIu64 " wait%s, thread %" PRIu64 " loses %.1f ms after %s()",
+            ": %" PRIu64 " wait%s, thread %" PRIu64 " loses %.1f ms after %s",
             strike->waits.count,
             strike->waits.count > 1 ? "s; in the last" : "",
             strike->waits.thread, (double)strike->waits.time / 1e6,

@@ -99,6 +99,13 @@ inspect_place(int signal)
     border_probe(MAILBOX_PROBE_PLACE, NULL, 0, text, strlen(text));
 }
 
+const char *
+inspect_caller(void)
+{
+    show(thread_current, 0, MAILBOX_REQUEST_CALLER);
+    return view->place;
+}
+
 void
 inspect_end(int status)
 {

@@ -3,6 +3,7 @@
  * call. So a shorter fault has the same waits as far as the run is the same. */
 #include "sim/linux/kernel/starve.h"
 
+#include "sim/linux/kernel/inspect.h"
 #include "sim/linux/kernel/vdso.h"
 
 /* The salt chooses the longest wait: the fault's amount, half of it, ... */
@@ -15,8 +16,12 @@
 /* At other calls and at readings of a clock, it is preempted this much more
  * rarely. */
 #define PREEMPTED_SHIFT 4u
+/* Only waits so near to the fault's end get the name of their function. A
+ * shrunk fault ends right after the wait that matters. */
+#define NAMED_TIME SIM_MS
 
 static MailboxStall order; /* its line is 0 if no fault is in force */
+static SimTime began;
 
 /* Returns after how many calls or readings a thread waits, on average. */
 static uint64_t
@@ -45,6 +50,7 @@ starve_input(const Input *input)
         vdso_readings_left = UINT64_MAX;
     } else if (given.starves && !given.ends && order.line == 0) {
         order = given;
+        began = border_now;
         vdso_readings_left = period(false);
     }
     return given.starves;
@@ -57,6 +63,8 @@ starve_after_call(bool has_slept)
     bool has_read = vdso_readings_left == 0;
     uint64_t luck[2];
     SimTime most, time;
+    const char *function = "";
+    char place[96];
 
     self->calls++;
     if (order.line == 0) {
@@ -73,7 +81,12 @@ starve_after_call(bool has_slept)
     most = order.time >> (order.salt % LIMITS + luck[1] % OCTAVES);
     time = most - luck[1] / OCTAVES % (most / 2 + 1);
     assert(time <= order.time);
-    BORDER_PROBE(MAILBOX_PROBE_STARVE, stall, self->call, strlen(self->call),
+    if (order.lasts != 0 && border_now - began + NAMED_TIME >= order.lasts) {
+        function = inspect_caller();
+    }
+    base_format(place, sizeof place, "%s()%s%s", self->call,
+                *function != '\0' ? " in " : "", function);
+    BORDER_PROBE(MAILBOX_PROBE_STARVE, stall, place, strlen(place),
                  .thread = (uint64_t)self->id, .line = order.line,
                  .time = time);
     thread_sleep_firmly(time);

@@ -63,6 +63,6 @@ says '^the same: VIOLATED'
 
 expect 1 "$seedbed" exec --retest "$alone" ../one/suite
 expect 0 "$seedbed" shrink "$alone"
-says ': [12] waits?[,;].* thread [0-9]+ loses [0-9.]+ ms after [a-z_]+\(\)'
+says ': [12] waits?[,;].* thread [0-9]+ loses [0-9.]+ ms after [a-z_]+\(\) in work'
 build -DPATIENCE=2000000
 expect 0 "$seedbed" exec --retest "$alone/shrunk" ../one/suite
