@@ -12,20 +12,31 @@
 #include "sim/sweep/database/results_private.h"
 #include "sim/util/shell_word.h"
 
-typedef enum Runner { RUNNER_GO, RUNNER_RUST, RUNNER_COUNT } Runner;
+typedef enum Runner {
+    RUNNER_GO,
+    RUNNER_RUST,
+    RUNNER_GOOGLE,
+    RUNNER_COUNT
+} Runner;
 typedef enum Outcome { PASSES, FAILS, NOT_ALONE } Outcome;
 
 /* A subtest of Go runs with the test that it belongs to. */
 static char **
 filter_of(Runner runner, const char *test)
 {
-    g_autoptr(GStrvBuilder) words = g_strv_builder_new();
-    g_autofree char *pattern =
-        g_strdup_printf("-test.run=^%.*s$", (int)strcspn(test, "/"), test);
+    char **words = g_new0(char *, 3);
 
-    g_strv_builder_add(words, runner == RUNNER_GO ? "-test.v" : "--exact");
-    g_strv_builder_add(words, runner == RUNNER_GO ? pattern : test);
-    return g_strv_builder_end(words);
+    if (runner == RUNNER_GO) {
+        words[0] = g_strdup("-test.v");
+        words[1] =
+            g_strdup_printf("-test.run=^%.*s$", (int)strcspn(test, "/"), test);
+    } else if (runner == RUNNER_RUST) {
+        words[0] = g_strdup("--exact");
+        words[1] = g_strdup(test);
+    } else {
+        words[0] = g_strconcat("--gtest_filter=", test, NULL);
+    }
+    return words;
 }
 
 static Outcome

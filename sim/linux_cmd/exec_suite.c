@@ -91,6 +91,8 @@ variables_set(char **named)
     g_autoptr(GTree) passed = g_tree_new_full(by_text, NULL, g_free, NULL);
     g_autoptr(GString) items = g_string_new(NULL);
 
+    /* Seedbed reads the results of GoogleTest from its report. */
+    g_tree_insert(passed, g_strdup("GTEST_OUTPUT"), "xml:/tmp/gtest.xml");
     for (char **name = names; *name != NULL; name++) {
         bool passes = false;
 

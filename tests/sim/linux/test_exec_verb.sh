@@ -25,6 +25,10 @@ expect 0 "$seedbed" exec sh -c 'echo counts >"${1#*=}"' -test.gocoverdir=/gone -
 
 SECRET=1 NAMED=2 RUST_LOG=3 expect 0 "$seedbed" exec -e NAMED -e 'SET=a: "b"' sh -c 'echo "${SECRET:-}/$NAMED/$RUST_LOG/$SET"'
 says '^/2/3/a: "b"$'
+# GoogleTest writes such a report where the variable says.
+expect 1 "$seedbed" exec --seeds 1..1 -o ../out sh -c \
+    'echo "<testsuite><testcase classname=\"A\" name=\"b\"><failure message=\"late\"/></testcase></testsuite>" >"${GTEST_OUTPUT#xml:}"; exit 1'
+says '^  test: A.b: late$'
 
 # The exit status is the program's, unless Seedbed cannot run it.
 expect 7 "$seedbed" exec -o ../out sh -c 'echo once; exit 7'
