@@ -79,6 +79,8 @@ verb 0 script count.lua --nodes unix:nobody
 # Linux programs.
 verb 0 maelstrom test -w echo --bin "$scenarios/linux/maelstrom_node.py" \
     --node-count 1 --time-limit 1 --out echo
+verb 0 exec --keep made sh -c "echo 1 >made"
+verb 1 exec --seeds 1..2 --out suite sh -c "echo --- FAIL: A \(0.00s\); exit 1"
 verb 0 translate "$srcdir/tests/examples/shop/compose.yaml" --tests tests
 cat >serve.py <<'END'
 import _socket, sys

@@ -1,9 +1,9 @@
 # The first leader needs the votes of all founders, so any rival splits them.
-# Two founders may collide many times by chance: 1 run in 2,000 needs more than 3 s.
+# With few founders, bad luck takes as long as rivals that never give way.
 
-title: Seven distant founders soon have a leader
+title: Thirteen distant founders soon have a leader
 duration: 7 s
-nodes: {count: 8, program: raft-kv, config: {founders: 7}}
+nodes: {count: 14, program: raft-kv, config: {founders: 13}}
 network: {links: delay 40ms 10ms}
 clients: []
 expect: {safety: true, criteria: [elections >= 1]}
