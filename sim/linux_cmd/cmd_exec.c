@@ -24,7 +24,7 @@
 
 typedef struct Exec {
     ExecGiven given;
-    char *seed, *seeds, *duration, *jobs, *out, *retest;
+    char *seed, *seeds, *duration, *wait, *jobs, *out, *retest;
     char *scenario;
     ExecSuite *suite;
 } Exec;
@@ -159,7 +159,8 @@ run_once(const Exec *exec)
     run_options_init(&options);
     if (exec->seed == NULL) {
         options.seed = 1;
-        g_ptr_array_insert(exec->suite->sets, 0, g_strdup("faults.timed=[]"));
+        g_ptr_array_insert(exec->suite->sets, exec->wait != NULL,
+                           g_strdup("faults.timed=[]"));
     } else if (!command_seed(exec->seed, &options.seed)) {
         command_complain(VERB, "--seed: found '%s', expected a number",
                          exec->seed);
@@ -265,6 +266,8 @@ cmd_exec(int argc, char **argv)
          "A..B"},
         {"for", 0, 0, G_OPTION_ARG_STRING, &exec.duration,
          "sweep for this time, such as 5min", "TIME"},
+        {"wait", 0, 0, G_OPTION_ARG_STRING, &exec.wait,
+         "the longest wait of a thread for a CPU (default: 500ms)", "TIME"},
         {"retest", 0, 0, G_OPTION_ARG_FILENAME, &exec.retest,
          "check a fix: try the failures in DIR with this program", "DIR"},
         {"jobs", 'j', 0, G_OPTION_ARG_STRING, &exec.jobs,
@@ -306,6 +309,11 @@ cmd_exec(int argc, char **argv)
     }
     if (exec.seed == NULL && exec.seeds == NULL && seeds != NULL && *seeds) {
         exec.seeds = g_strdup(seeds);
+    }
+    if (exec.wait != NULL) {
+        g_ptr_array_insert(
+            suite->sets, 0,
+            g_strconcat("faults.timed.0.amount=", exec.wait, NULL));
     }
     exec.scenario = catalogue_find_shipped("linux/exec");
     if (exec.retest != NULL) {

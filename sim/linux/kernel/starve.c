@@ -7,7 +7,7 @@
 #include "sim/linux/kernel/vdso.h"
 
 /* The salt chooses the longest wait: the fault's amount, half of it, ... */
-#define LIMITS 7u
+#define LIMITS 9u
 /* Each of so many octaves below that is equally likely. */
 #define OCTAVES 3u
 /* It also chooses how often a thread waits after it has slept: always, every
@@ -28,7 +28,7 @@ static uint64_t
 period(bool has_slept)
 {
     uint64_t shift = order.salt / LIMITS % RATES +
-                     (LIMITS - 1 - order.salt % LIMITS) / 2 +
+                     (LIMITS - order.salt % LIMITS) / 3 +
                      (has_slept ? 0 : PREEMPTED_SHIFT);
 
     return (uint64_t)1 << shift;

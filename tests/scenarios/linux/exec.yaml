@@ -11,5 +11,5 @@ clients:
     log: {ignore: "^"} # the suite judges its own panics and crashes
     tests: {tolerate: none, may_crash: true}
 faults:
-  timed: [{at: 0 s, kind: starve, nodes: tests, amount: 100 ms, for: 30 min}]
+  timed: [{at: 0 s, kind: starve, nodes: tests, amount: 500 ms, for: 30 min}]
 end_when: [clients]

@@ -57,6 +57,7 @@ for place in one other; do
     says '^hasty also fails alone, with --seed [0-9]+ and the arguments --exact hasty$'
     grep '"digest"' ../$place/out/*/alone/hasty/run.json >../$place/digest
 done
+expect 0 "$seedbed" exec --seeds 1..150 --wait 2ms -o ../out ../one/suite
 cmp -s ../one/digest ../other/digest || fail "the digest depends on the path"
 seed=$(sed -n 's/.*alone, with --seed \([0-9]*\) .*/\1/p' ../stdout)
 expect 101 "$seedbed" exec --seed "$seed" -o ../out ../one/suite --exact hasty
