@@ -46,7 +46,7 @@ typedef enum MailboxRequest {
      * turn back only if the inputs are lost. */
     MAILBOX_REQUEST_REWIND = 1,
     MAILBOX_REQUEST_PLACE,   /* fill in MailboxView.place */
-    MAILBOX_REQUEST_CALLER,  /* the same, with a function of the user */
+    MAILBOX_REQUEST_CALLER,  /* put a function of the user there */
     MAILBOX_REQUEST_CORE,    /* write a core file of the MailboxView */
     MAILBOX_REQUEST_SCAN,    /* fill in the result of the MailboxScan */
     MAILBOX_REQUEST_ENTRIES, /* fill in the result of the MailboxEntries */
@@ -114,7 +114,7 @@ typedef struct MailboxStall {
     uint16_t ends, starves;
     uint64_t salt;
     SimTime time;       /* of the freeze, or the longest wait */
-    SimTime lasts;      /* the fault, or 0 */
+    SimTime lasts;      /* the duration of the fault; 0: no end */
     char function[256]; /* a pattern; "": any */
 } MailboxStall;
 

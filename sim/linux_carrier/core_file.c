@@ -228,7 +228,7 @@ own_frame(const Target *self, const gregset_t general)
     return NULL;
 }
 
-/* The same for Go, whose frames are a list that begins at rbp. */
+/* Like own_frame() for Go, whose frames are a list that begins at rbp. */
 static char *
 own_go_frame(const Target *self, const gregset_t general)
 {

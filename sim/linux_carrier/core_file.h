@@ -9,7 +9,7 @@
 
 /* Fills in @view->place for its first thread. @pid is the real process. */
 void core_file_name_place(pid_t pid, MailboxView *view);
-/* The same with only the innermost function of the user, or "". */
+/* Fills in @view->place with the innermost function of the user, or "". */
 void core_file_name_caller(pid_t pid, MailboxView *view);
 /* Writes the files `core` and `program` into @folder, and links to the
  * libraries. After an error there is no `core`. */

@@ -24,7 +24,7 @@
 
 typedef struct Exec {
     ExecGiven given;
-    char *seed, *seeds, *duration, *wait, *jobs, *out, *retest;
+    char *seed, *seeds, *duration, *wait, *jobs, *known, *out, *retest;
     char *scenario;
     ExecSuite *suite;
 } Exec;
@@ -48,15 +48,18 @@ take_program(int *argc, char **argv)
     return words;
 }
 
-/* Returns the folder for the results @last of this program. Packages of Go may
- * have the same name, and run at the same time. */
+/* Returns the folder for the results @last of this command. Others may run at
+ * the same time, such as a package of Go with the same name. */
 static char *
 folder_of(const Exec *exec, const char *last)
 {
-    g_autofree char *here = g_get_current_dir(), *cache = file_cache_folder();
-    g_autofree char *name = g_strdup_printf("%s-%04x", exec->suite->name,
-                                            g_str_hash(here) & 0xffff);
+    g_autofree char *cache = file_cache_folder(), *name = NULL;
+    unsigned hash = 0;
 
+    for (unsigned i = 0; i < exec->suite->words->len; i++) {
+        hash = 31 * hash + g_str_hash(exec->suite->words->pdata[i]);
+    }
+    name = g_strdup_printf("%s-%06x", exec->suite->name, hash & 0xffffff);
     return exec->out != NULL ? g_build_filename(exec->out, name, last, NULL)
                              : g_build_filename(cache ?: g_get_tmp_dir(), VERB,
                                                 name, last, NULL);
@@ -97,8 +100,8 @@ keep_failure(const Exec *exec, RunOptions options, const RunResult *first)
     } else if (!digest_equal(first->digest, result.digest)) {
         command_complain(VERB, "seed %s did not repeat; see %s", seed, folder);
     } else {
-        command_complain(VERB, "seed %s fails%s; to repeat it: %s", seed,
-                         exec->seed != NULL ? "" : " without faults", replay);
+        command_complain(VERB, "failed with seed %s%s; to repeat it: %s", seed,
+                         exec->seed != NULL ? "" : " and no load", replay);
     }
 }
 
@@ -159,8 +162,7 @@ run_once(const Exec *exec)
     run_options_init(&options);
     if (exec->seed == NULL) {
         options.seed = 1;
-        g_ptr_array_insert(exec->suite->sets, exec->wait != NULL,
-                           g_strdup("faults.timed=[]"));
+        g_ptr_array_add(exec->suite->sets, g_strdup("faults.timed=[]"));
     } else if (!command_seed(exec->seed, &options.seed)) {
         command_complain(VERB, "--seed: found '%s', expected a number",
                          exec->seed);
@@ -218,10 +220,13 @@ static int
 retest(const Exec *exec)
 {
     g_autoptr(GStrvBuilder) builder = g_strv_builder_new();
+    g_auto(GStrv) sets = exec_suite_places(exec->suite);
 
     add_option(builder, "retest", exec->retest);
     add_option(builder, "--jobs", exec->jobs);
-    add_option(builder, "--set", exec->suite->share);
+    for (char **set = sets; *set != NULL; set++) {
+        add_option(builder, "--set", *set);
+    }
     return call(cmd_retest, builder);
 }
 
@@ -237,7 +242,8 @@ sweep(const Exec *exec)
 
     add_option(builder, "sweep", exec->scenario);
     add_option(builder, "--out", folder);
-    add_option(builder, "--seed", exec->seeds == NULL ? exec->seed : NULL);
+    add_option(builder, "--seed", exec->seed);
+    add_option(builder, "--known", exec->known);
     add_option(builder, "--seeds", exec->seeds);
     add_option(builder, "--for", exec->duration);
     add_option(builder, "--jobs", exec->jobs);
@@ -268,6 +274,8 @@ cmd_exec(int argc, char **argv)
          "sweep for this time, such as 5min", "TIME"},
         {"wait", 0, 0, G_OPTION_ARG_STRING, &exec.wait,
          "the longest wait of a thread for a CPU (default: 500ms)", "TIME"},
+        {"known", 0, 0, G_OPTION_ARG_FILENAME, &exec.known,
+         "in a sweep, accept the kinds of failure in FILE", "FILE"},
         {"retest", 0, 0, G_OPTION_ARG_FILENAME, &exec.retest,
          "check a fix: try the failures in DIR with this program", "DIR"},
         {"jobs", 'j', 0, G_OPTION_ARG_STRING, &exec.jobs,
@@ -311,9 +319,8 @@ cmd_exec(int argc, char **argv)
         exec.seeds = g_strdup(seeds);
     }
     if (exec.wait != NULL) {
-        g_ptr_array_insert(
-            suite->sets, 0,
-            g_strconcat("faults.timed.0.amount=", exec.wait, NULL));
+        g_ptr_array_add(suite->sets,
+                        g_strconcat("faults.timed.0.amount=", exec.wait, NULL));
     }
     exec.scenario = catalogue_find_shipped("linux/exec");
     if (exec.retest != NULL) {

@@ -12,12 +12,7 @@
 #include "sim/sweep/database/results_private.h"
 #include "sim/util/shell_word.h"
 
-typedef enum Runner {
-    RUNNER_GO,
-    RUNNER_RUST,
-    RUNNER_GOOGLE,
-    RUNNER_COUNT
-} Runner;
+typedef enum Runner { RUNNER_GO, RUNNER_RUST, RUNNER_GOOGLE } Runner;
 typedef enum Outcome { PASSES, FAILS, NOT_ALONE } Outcome;
 
 /* A subtest of Go runs with the test that it belongs to. */
@@ -143,7 +138,7 @@ exec_alone_print(const ExecSuite *suite, const char *scenario,
     g_auto(GStrv) tests = failed_tests(folder);
     unsigned count = g_strv_length(tests);
     int64_t deadline = g_get_monotonic_time() + budget;
-    Runner runner = RUNNER_GO;
+    Runner first = RUNNER_GO, last = RUNNER_GOOGLE;
     RunOptions options;
 
     run_options_init(&options);
@@ -153,12 +148,12 @@ exec_alone_print(const ExecSuite *suite, const char *scenario,
     for (unsigned i = 0; i < count && run_interrupt_signal == 0; i++) {
         int64_t now = g_get_monotonic_time();
 
-        /* The first test shows which runner it is. */
-        while (runner < RUNNER_COUNT &&
-               !search(suite, options, runner, tests[i], out,
-                       now + (deadline - now) / (count - i)) &&
-               i == 0) {
-            runner++;
+        /* The first test that runs alone shows which runner it is. */
+        for (Runner one = first; one <= last; one++) {
+            if (search(suite, options, one, tests[i], out,
+                       now + (deadline - now) / (count - i))) {
+                first = last = one;
+            }
         }
         (void)fflush(stdout);
     }

@@ -6,12 +6,15 @@
 
 #include "sim/linux_run/node_files.h"
 #include "sim/scenario/yaml/yaml_tree.h"
+#include "sim/util/mount_wire.h"
 
 #define EXEC_ERROR (g_quark_from_static_string("seedbed-exec"))
 /* For a program that lies outside of the project. */
 #define PROGRAM_FOLDER "/opt/tests/"
-#define GO_PROFILE     "-test.coverprofile="
-#define GO_COUNTERS    "-test.gocoverdir="
+/* Its place in the command, after its working folder. */
+#define PROGRAM_WORD 4u
+#define GO_PROFILE   "-test.coverprofile="
+#define GO_COUNTERS  "-test.gocoverdir="
 
 /* What runtimes and test runners read or set. None has a secret. */
 static const char *const usual_variables[] = {
@@ -29,24 +32,19 @@ real_path(const char *file)
     return g_canonicalize_filename(realpath(file, path) ?: file, NULL);
 }
 
-static bool
-is_below(const char *path, const char *folder)
-{
-    return g_str_has_prefix(path, folder) &&
-           strchr("/", path[strlen(folder)]) != NULL;
-}
-
 /* Returns the nearest folder from @here upwards that has the file @name, or
- * NULL. */
+ * NULL. A home folder is no project. */
 static char *
 folder_with(const char *here, const char *name)
 {
     g_autofree char *file = g_build_filename(here, name, NULL);
     g_autofree char *above = g_path_get_dirname(here);
 
-    return strcmp(here, "/") == 0                  ? NULL
-           : g_file_test(file, G_FILE_TEST_EXISTS) ? g_strdup(here)
-                                                   : folder_with(above, name);
+    if (strcmp(here, "/") == 0 || strcmp(here, g_get_home_dir()) == 0) {
+        return NULL;
+    }
+    return g_file_test(file, G_FILE_TEST_EXISTS) ? g_strdup(here)
+                                                 : folder_with(above, name);
 }
 
 static void
@@ -136,18 +134,18 @@ add_files(ExecSuite *suite, const ExecGiven *given, const char *here,
         g_ptr_array_add(lent, real_path(*path));
     }
     g_ptr_array_add(suite->sets, list_set("lend", lent));
-    if (is_below(program, "/usr") && !is_below(program, "/usr/local")) {
+    if (mount_path_below(program, "/usr") &&
+        !mount_path_below(program, "/usr/local")) {
         return g_strdup(program); /* every client sees it */
     }
     for (unsigned i = 0; i < lent->len; i++) {
-        is_lent |= is_below(program, lent->pdata[i]);
+        is_lent |= mount_path_below(program, lent->pdata[i]) != NULL;
     }
     inside = is_lent ? g_strdup(program)
                      : g_strconcat(PROGRAM_FOLDER, suite->name, NULL);
     add_item(shared, inside, program);
     g_ptr_array_add(suite->sets,
                     g_strdup_printf("clients.tests.share={%s}", shared->str));
-    suite->share = suite->sets->pdata[suite->sets->len - 1];
     return inside;
 }
 
@@ -170,7 +168,7 @@ ExecSuite *
 exec_suite_new(const ExecGiven *given, GError **error)
 {
     g_autofree char *found = g_find_program_in_path(given->words[0]);
-    g_autofree char *here = real_path("."), *program = NULL;
+    g_autofree char *here = real_path("."), *folder = NULL, *program = NULL;
     ExecSuite *suite;
 
     if (found == NULL) {
@@ -178,9 +176,20 @@ exec_suite_new(const ExecGiven *given, GError **error)
                     "found '%s', expected an executable file", given->words[0]);
         return NULL;
     }
-    program = real_path(found);
+    for (char **path = given->lent; path != NULL && *path != NULL; path++) {
+        if (!g_file_test(*path, G_FILE_TEST_EXISTS)) {
+            g_set_error(error, EXEC_ERROR, 0,
+                        "--lend: found '%s', expected a folder", *path);
+            return NULL;
+        }
+    }
     suite = g_new0(ExecSuite, 1);
     suite->name = g_path_get_basename(found);
+    /* A link keeps its name, which may tell the program what to do. */
+    program = g_path_get_dirname(found);
+    folder = real_path(program);
+    g_free(program);
+    program = g_build_filename(folder, suite->name, NULL);
     suite->words = g_ptr_array_new_with_free_func(g_free);
     suite->sets = g_ptr_array_new_with_free_func(g_free);
     suite->inside = g_ptr_array_new_with_free_func(g_free);
@@ -192,6 +201,8 @@ exec_suite_new(const ExecGiven *given, GError **error)
                     g_strdup("sleep 100; cd \"$0\" && exec \"$@\""));
     g_ptr_array_add(suite->words, g_strdup(here));
     g_ptr_array_add(suite->words, add_files(suite, given, here, program));
+    g_assert(suite->words->len == PROGRAM_WORD + 1);
+    suite->places = suite->sets->len;
     for (char **word = given->words + 1; *word != NULL; word++) {
         add_argument(suite, *word);
     }
@@ -220,6 +231,25 @@ exec_suite_sets(const ExecSuite *suite, char **more)
     g_ptr_array_add(sets, list_set("command", words));
     for (unsigned i = 0; i < suite->sets->len; i++) {
         g_ptr_array_add(sets, g_strdup(suite->sets->pdata[i]));
+    }
+    g_ptr_array_add(sets, NULL);
+    return (char **)g_ptr_array_free(sets, FALSE);
+}
+
+char **
+exec_suite_places(const ExecSuite *suite)
+{
+    GPtrArray *sets = g_ptr_array_new();
+
+    for (unsigned i = 0; i < suite->places; i++) {
+        g_ptr_array_add(sets, g_strdup(suite->sets->pdata[i]));
+    }
+    for (unsigned i = PROGRAM_WORD - 1; i <= PROGRAM_WORD; i++) {
+        GString *set = g_string_new(NULL);
+
+        g_string_printf(set, "clients.tests.command.%u=", i);
+        yaml_tree_quote(set, suite->words->pdata[i]);
+        g_ptr_array_add(sets, g_string_free(set, FALSE));
     }
     g_ptr_array_add(sets, NULL);
     return (char **)g_ptr_array_free(sets, FALSE);

@@ -16,11 +16,11 @@ typedef struct ExecGiven {
 
 typedef struct ExecSuite {
     char *name;         /* of the program, for folders */
-    const char *share;  /* the one of @sets with the program, or NULL */
     GPtrArray *words;   /* the command in the client */
     GPtrArray *sets;    /* "key=value", without the command */
+    unsigned places;    /* the first so many of @sets say where files are */
     GPtrArray *inside;  /* files that come back: their paths in the client */
-    GPtrArray *outside; /* and on this machine */
+    GPtrArray *outside; /* their paths on this machine */
 } ExecSuite;
 
 /* On an error, returns NULL and sets @error. */
@@ -31,6 +31,9 @@ G_DEFINE_AUTOPTR_CLEANUP_FUNC(ExecSuite, exec_suite_free)
 /* Returns all keys, for the command with the further arguments @more, which may
  * be NULL. The caller owns the list. */
 char **exec_suite_sets(const ExecSuite *suite, char **more);
+/* Returns the keys that put this program and its folder into a stored run. The
+ * caller owns the list. */
+char **exec_suite_places(const ExecSuite *suite);
 /* Copies the files that come back from the `kept` of the run folder @folder. On
  * an error, returns false and sets @error. */
 bool exec_suite_return_files(const ExecSuite *suite, const char *folder,

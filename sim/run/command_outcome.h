@@ -16,7 +16,8 @@ typedef struct CommandTrouble {
 
 typedef struct CommandOutcome {
     uint64_t tests_passed, tests_skipped;
-    bool ended; /* a command has; the last one with `status`, as of wait4() */
+    bool
+        ended; /* the last command that has ended had `status`, as of wait4() */
     int status;
     char outside[160]; /* what its host last sought outside of the run, or "" */
     bool is_late;      /* the run has lasted for its whole duration */

@@ -215,7 +215,7 @@ typedef struct Thread {
     bool meets_stop;  /* its process was stopped during its current call */
     int call_error;   /* that a fault has given to its current call, or 0 */
     const char *call; /* the name of its current or last system call, or NULL */
-    uint64_t calls;   /* so far */
+    uint64_t calls;   /* the number of its system calls */
     uint32_t futex_bits;
     FutexKey futex;
     struct Ready *ready; /* NULL unless the scheduler may choose it */

@@ -33,7 +33,7 @@ says '^  test: A.b: late$'
 # The exit status is the program's, unless Seedbed cannot run it.
 expect 7 "$seedbed" exec -o ../out sh -c 'echo once; exit 7'
 [ "$(cat ../stdout)" = once ] || fail "the output is repeated"
-tells '^seedbed exec: seed 1 fails without faults; to repeat it: .* replay '
+tells '^seedbed exec: failed with seed 1 and no load; to repeat it: .* replay '
 expect 134 "$seedbed" exec -o ../out sh -c 'kill -ABRT $$'
 expect 0 "$seedbed" exec sh -c 'sh -c "kill -ABRT \$\$"; echo "panic: caught"'
 expect 124 "$seedbed" exec -o ../out --set duration=200s sleep 500
@@ -42,12 +42,16 @@ tells 'no internet, but the program asked for example.org'
 expect 254 "$seedbed" exec ./missing
 expect 254 "$seedbed" exec --seed x true
 expect 254 "$seedbed" exec --
+expect 254 "$seedbed" exec --lend missing true
+ln -s "$(command -v busybox)" ../one/echo
+expect 0 "$seedbed" exec ../one/echo linked
+says '^linked$'
 
 # The path of the binary makes no difference, and a folder outlives it.
 build() {
-    ${CC:-cc} -pthread -o ../one/suite "$@" "$srcdir/tests/sim/linux/hasty_suite.c"
+    ${CC:-cc} -pthread "$@" "$srcdir/tests/sim/linux/hasty_suite.c"
 }
-build
+build -o ../one/suite
 cp ../one/suite ../other
 expect 0 "$seedbed" exec ../one/suite
 for place in one other; do
@@ -57,10 +61,10 @@ for place in one other; do
     says '^hasty also fails alone, with --seed [0-9]+ and the arguments --exact hasty$'
     grep '"digest"' ../$place/out/*/alone/hasty/run.json >../$place/digest
 done
-expect 0 "$seedbed" exec --seeds 1..150 --wait 2ms -o ../out ../one/suite
 cmp -s ../one/digest ../other/digest || fail "the digest depends on the path"
 seed=$(sed -n 's/.*alone, with --seed \([0-9]*\) .*/\1/p' ../stdout)
 expect 101 "$seedbed" exec --seed "$seed" -o ../out ../one/suite --exact hasty
+expect 0 "$seedbed" exec --seeds 1..150 --wait 2ms -o ../out ../one/suite
 alone=$(echo ../other/out/*/alone/hasty)
 rm ../other/suite
 expect 1 "$seedbed" replay "$alone"
@@ -69,5 +73,10 @@ says '^the same: VIOLATED'
 expect 1 "$seedbed" exec --retest "$alone" ../one/suite
 expect 0 "$seedbed" shrink "$alone"
 says ': [12] waits?[,;].* thread [0-9]+ loses [0-9.]+ ms after [a-z_]+\(\) in work'
-build -DPATIENCE=2000000
+build -o ../one/suite -DPATIENCE=2000000
 expect 0 "$seedbed" exec --retest "$alone/shrunk" ../one/suite
+# A retest judges the program that it is given, wherever that lies.
+build -o broken
+expect 1 "$seedbed" exec --retest "$alone/shrunk" ./broken
+cp ../one/suite fixed
+expect 0 "$seedbed" exec --retest "$alone/shrunk" ./fixed
