@@ -300,7 +300,7 @@ on_process_end(CommandChecks *self, NodeId id, const Effect *probe)
     }
     if (is_fatal((int)status) &&
         (is_command ||
-         !scenario_command_of(checks_scenario(self->checks), id)->may_crash)) {
+         !scenario_command_of(checks_scenario(self->checks), id)->by_status)) {
         on_fatal_signal(self, id, probe);
     } else if (is_command) {
         on_command_end(self, id, process, status,

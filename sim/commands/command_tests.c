@@ -248,6 +248,14 @@ is_no_test(const TestCase *one)
            g_str_has_prefix(one->message ?: "", "collection failure");
 }
 
+/* Returns true if the tests of host @id pass, whatever their output says. */
+static bool
+passes_by_status(const CommandTests *tests, NodeId id, int status)
+{
+    return status == 0 &&
+           scenario_command_of(checks_scenario(tests->checks), id)->by_status;
+}
+
 static void
 judge_cases(CommandTests *tests, NodeId id, int status)
 {
@@ -270,6 +278,10 @@ judge_cases(CommandTests *tests, NodeId id, int status)
     for (unsigned i = 0; i < report->cases->len; i++) {
         TestCase *one = &g_array_index(report->cases, TestCase, i);
 
+        if (one->outcome == TEST_FAILED &&
+            passes_by_status(tests, id, status)) {
+            continue;
+        }
         one->began = MIN(MAX(one->began, client->began), one->ended);
         if (one->tolerated && is_no_test(one)) {
             g_free(one->name);
@@ -328,7 +340,9 @@ command_tests_judge(CommandTests *tests, NodeId id, int status)
     }
     /* A known failure leaves the run whole, and must hide nothing. */
     good = ended && (failed == 0 || checks_whole(tests->checks));
-    if (good && report->cut != NULL) {
+    if (passes_by_status(tests, id, status)) {
+        tests->by_status = true;
+    } else if (good && report->cut != NULL) {
         doubt(tests, id, "has not reported all of its tests", report->cut);
     } else if (good && failed <= no_tests && report->seen &&
                tests->passed == before.passed) {

@@ -229,7 +229,7 @@ struct TestOutput {
     TestTimes *times;
     bool parallel;
     char *open_line; /* the last one, or NULL */
-    SimTime open_line_at;
+    SimTime open_line_at, line_at;
     GHashTable *reasons; /* name -> its reason */
     GHashTable *sources; /* name -> its SOURCE */
     GHashTable *results; /* name -> 1 + the index of its case, in this run */
@@ -721,6 +721,7 @@ read_line(TestOutput *output, Slice line, SimTime now)
         now = output->open_line_at;
     }
     set_text(&output->open_line, NULL);
+    output->line_at = now;
     test_times_dots(output->times, text, true, now);
     suite_progress_line(text);
     keep_last_words(output, text + strspn(text, " "));
@@ -859,6 +860,12 @@ test_output_end(TestOutput *output)
     TestReport *report = &output->report;
 
     read_packages(output, true);
+    /* Without `go test` around it, no line ends a test that has timed out. */
+    if (output->framework == GO && output->running != NULL &&
+        g_str_has_prefix(output->last_words ?: "", "panic: test timed out")) {
+        add_case(output, output->running, TEST_FAILED, output->last_words,
+                 output->line_at);
+    }
     settle(output);
     report->counts_passes = report->seen && output->framework != GO;
     test_times_place(output->times, report->cases,

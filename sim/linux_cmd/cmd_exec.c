@@ -3,6 +3,7 @@
  * in for the program, with its output and exit status. Several are a sweep. */
 #include <fcntl.h>
 #include <inttypes.h>
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/wait.h>
@@ -128,9 +129,10 @@ judge(const Exec *exec, const RunOptions *options, const RunResult *result)
     }
     print_refusals(result);
     if (!result->commands.ended && result->commands.is_late) {
-        command_complain(
-            VERB, "the program has not ended after %.0f s of virtual time",
-            (double)result->virtual_ns / 1e9);
+        command_complain(VERB,
+                         "the program has not ended after %.0f s of virtual "
+                         "time; --set duration=TIME allows more",
+                         (double)result->virtual_ns / 1e9);
         keep_failure(exec, *options, result);
         return STATUS_ENDLESS;
     }
@@ -178,6 +180,7 @@ run_once(const Exec *exec)
         options.keeps_in = kept != NULL ? whole_dir_path(kept) : NULL;
     }
     run_interrupt_catch();
+    (void)signal(SIGPIPE, SIG_IGN); /* as after `| head` */
     if (error == NULL) {
         status = run_scenario(&options, &result, &error);
     }
@@ -310,13 +313,15 @@ cmd_exec(int argc, char **argv)
                                "[OPTION...] PROGRAM [ARGUMENT...]");
         return RUN_BAD_ARGUMENTS;
     }
+    if (exec.seed == NULL && exec.seeds == NULL && seeds != NULL && *seeds) {
+        exec.seeds = g_strdup(seeds);
+    }
+    exec.given.names_tests =
+        exec.seed != NULL || exec.seeds != NULL || exec.duration != NULL;
     exec.suite = suite = exec_suite_new(&exec.given, &error);
     if (suite == NULL) {
         command_complain(VERB, "%s", error->message);
         return RUN_BAD_ARGUMENTS;
-    }
-    if (exec.seed == NULL && exec.seeds == NULL && seeds != NULL && *seeds) {
-        exec.seeds = g_strdup(seeds);
     }
     if (exec.wait != NULL) {
         g_ptr_array_add(suite->sets,

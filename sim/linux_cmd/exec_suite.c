@@ -164,6 +164,21 @@ add_argument(ExecSuite *suite, const char *word)
     }
 }
 
+/* Returns true if `go test` has made the arguments @words, without -v. */
+static bool
+lacks_verbose(char **words)
+{
+    bool is_go = false;
+
+    for (; *words != NULL; words++) {
+        if (g_str_has_prefix(*words, "-test.v=")) {
+            return false;
+        }
+        is_go |= strcmp(*words, "-test.paniconexit0") == 0;
+    }
+    return is_go;
+}
+
 ExecSuite *
 exec_suite_new(const ExecGiven *given, GError **error)
 {
@@ -180,6 +195,16 @@ exec_suite_new(const ExecGiven *given, GError **error)
         if (!g_file_test(*path, G_FILE_TEST_EXISTS)) {
             g_set_error(error, EXEC_ERROR, 0,
                         "--lend: found '%s', expected a folder", *path);
+            return NULL;
+        }
+    }
+    /* A later error would show the values of all variables. */
+    for (char **one = given->variables; one != NULL && *one != NULL; one++) {
+        if (!g_regex_match_simple("^[A-Za-z_*?][\\w*?]*(=|$)", *one,
+                                  G_REGEX_RAW, 0)) {
+            g_set_error(error, EXEC_ERROR, 0,
+                        "--env: found '%.*s', expected the name of a variable",
+                        (int)strcspn(*one, "="), *one);
             return NULL;
         }
     }
@@ -205,6 +230,9 @@ exec_suite_new(const ExecGiven *given, GError **error)
     suite->places = suite->sets->len;
     for (char **word = given->words + 1; *word != NULL; word++) {
         add_argument(suite, *word);
+    }
+    if (given->names_tests && lacks_verbose(given->words)) {
+        add_argument(suite, "-test.v=true");
     }
     for (char **path = given->kept; path != NULL && *path != NULL; path++) {
         g_ptr_array_add(suite->inside, g_canonicalize_filename(*path, here));

@@ -12,6 +12,7 @@ typedef struct ExecGiven {
     char **words;     /* the program and its arguments; not empty */
     char **variables; /* NAME or NAME=VALUE */
     char **lent, **kept, **sets;
+    bool names_tests; /* `go test` gets its option -v */
 } ExecGiven;
 
 typedef struct ExecSuite {

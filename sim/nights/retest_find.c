@@ -188,16 +188,18 @@ static bool
 has_old_script(const Scenario *old, const Scenario *scenario)
 {
     const ScenarioScript *script;
-    unsigned count = 0;
+    bool has_work = false;
 
-    for (; (script = scenario_script_at(scenario, count)) != NULL; count++) {
+    for (unsigned count = 0;
+         (script = scenario_script_at(scenario, count)) != NULL; count++) {
         const ScenarioScript *before = scenario_script_at(old, count);
 
         if (before == NULL || strcmp(before->text, script->text) != 0) {
             return false;
         }
+        has_work |= strcmp(script->text, "return") != 0;
     }
-    return count > 0;
+    return has_work;
 }
 
 /* If the old run used the stored copy in another run folder, its scenario names

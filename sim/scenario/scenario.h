@@ -100,7 +100,7 @@ typedef struct ScenarioCommand {
     char **aliases, **addresses;       /* see scenario_addresses.h */
     char **networks, **ports, **hosts; /* see scenario_networks.h */
     SimTime recovery;                  /* the key tests.recovery */
-    bool may_crash;                    /* the key tests.may_crash */
+    bool by_status;                    /* the key tests.by_status */
     unsigned cpus;
     uint64_t memory_limit; /* 0: none */
     char *disk_model;

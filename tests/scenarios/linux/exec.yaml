@@ -9,7 +9,7 @@ clients:
     user: node
     cpus: 4
     log: {ignore: "^"} # the suite judges its own panics and crashes
-    tests: {tolerate: none, may_crash: true}
+    tests: {tolerate: none, by_status: true}
 faults:
   timed: [{at: 0 s, kind: starve, nodes: tests, amount: 500 ms, for: 30 min}]
 end_when: [clients]

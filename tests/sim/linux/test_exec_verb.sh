@@ -30,6 +30,13 @@ expect 1 "$seedbed" exec --seeds 1..1 -o ../out sh -c \
     'echo "<testsuite><testcase classname=\"A\" name=\"b\"><failure message=\"late\"/></testcase></testsuite>" >"${GTEST_OUTPUT#xml:}"; exit 1'
 says '^  test: A.b: late$'
 
+# In a sweep, too, the exit status decides. The output only names the failure.
+expect 0 "$seedbed" exec --seeds 1..1 -o ../out sh -c 'printf -- "--- FAIL: Child (0.00s)\n=== RUN   A"'
+expect 0 "$seedbed" exec --seeds 1..1 -o ../out echo 'testing: warning: no tests to run'
+expect 1 "$seedbed" exec --seeds 1..1 -o ../out sh -c \
+    '[ "$1" = -test.v=true ] && printf "=== RUN   A\npanic: test timed out after 5s\n"; exit 2' -test.paniconexit0
+says '^  test: A: panic: test timed out'
+
 # The exit status is the program's, unless Seedbed cannot run it.
 expect 7 "$seedbed" exec -o ../out sh -c 'echo once; exit 7'
 [ "$(cat ../stdout)" = once ] || fail "the output is repeated"
@@ -42,6 +49,10 @@ tells 'no internet, but the program asked for example.org'
 expect 254 "$seedbed" exec ./missing
 expect 254 "$seedbed" exec --seed x true
 expect 254 "$seedbed" exec --
+SECRET=hidden expect 254 "$seedbed" exec -e SECRET -e 'A B=1' true
+! grep -q hidden ../stderr || fail "an error shows a variable"
+"$seedbed" exec seq 100000 2>../stderr | head -n 1 >/dev/null
+[ ! -s ../stderr ] || fail "after the reader has gone: $(cat ../stderr)"
 expect 254 "$seedbed" exec --lend missing true
 ln -s "$(command -v busybox)" ../one/echo
 expect 0 "$seedbed" exec ../one/echo linked
