@@ -25,7 +25,7 @@
 
 typedef struct Exec {
     ExecGiven given;
-    char *seed, *seeds, *duration, *wait, *jobs, *known, *out, *retest;
+    char *seed, *seeds, *duration, *wait, *jobs, *known, *out, *retest, *repeat;
     char *scenario;
     ExecSuite *suite;
 } Exec;
@@ -218,14 +218,21 @@ call(int (*verb)(int argc, char **argv), GStrvBuilder *builder)
     return status == RUN_UNKNOWN ? RUN_INTERNAL : status;
 }
 
-/* Each failure keeps its own arguments and variables. */
+/* Each failure keeps its own arguments and variables. A shrunk run has too few
+ * waits to show that a test is no longer flaky. */
 static int
 retest(const Exec *exec)
 {
     g_autoptr(GStrvBuilder) builder = g_strv_builder_new();
     g_auto(GStrv) sets = exec_suite_places(exec->suite);
+    g_autofree char *name = g_path_get_basename(exec->retest);
+    g_autofree char *above = g_canonicalize_filename(exec->retest, NULL);
 
-    add_option(builder, "retest", exec->retest);
+    *strrchr(above, '/') = '\0';
+    add_option(builder, "retest",
+               strcmp(name, "shrunk") == 0 ? above : exec->retest);
+    add_option(builder, "--repeat", exec->repeat);
+    add_option(builder, "--out", exec->out);
     add_option(builder, "--jobs", exec->jobs);
     for (char **set = sets; *set != NULL; set++) {
         add_option(builder, "--set", *set);
@@ -281,6 +288,9 @@ cmd_exec(int argc, char **argv)
          "in a sweep, accept the kinds of failure in FILE", "FILE"},
         {"retest", 0, 0, G_OPTION_ARG_FILENAME, &exec.retest,
          "check a fix: try the failures in DIR with this program", "DIR"},
+        {"repeat", 0, 0, G_OPTION_ARG_STRING, &exec.repeat,
+         "number of seeds for each failure of --retest (default: 20 to 1000)",
+         "N"},
         {"jobs", 'j', 0, G_OPTION_ARG_STRING, &exec.jobs,
          "number of worker processes (default: one per core)", "N"},
         {"env", 'e', 0, G_OPTION_ARG_STRING_ARRAY, &exec.given.variables,

@@ -100,8 +100,13 @@ search(const ExecSuite *suite, RunOptions options, Runner runner,
         g_strdup(test), G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS "_", '-');
     g_autofree char *folder = g_build_filename(out, name, NULL);
     g_autofree char *replay = shell_word_replay(folder);
+    unsigned count = g_strv_length(sets);
     Outcome outcome;
 
+    /* If the test is renamed, a retest must not pass without it. */
+    sets = g_renew(char *, sets, count + 2);
+    sets[count] = g_strdup("clients.tests.tests.by_status=false");
+    sets[count + 1] = NULL;
     options.sets = sets;
     options.seed = 1;
     outcome = try_seed(&options, test);

@@ -231,6 +231,24 @@ put_links(GString *out, const Scenario *scenario)
     }
 }
 
+static void
+put_waits(GString *out, const WorldWaits *waits)
+{
+    g_string_append(out, ", so that ");
+    if (waits->count > 1) {
+        g_string_append_printf(out, "after %" PRIu64 " other wait%s ",
+                               waits->count - 1, waits->count > 2 ? "s" : "");
+    }
+    g_string_append_printf(out, "thread %" PRIu64, waits->thread);
+    if (waits->time < 50 * SIM_US) {
+        g_string_append(out, " lets the others run first");
+    } else {
+        g_string_append_printf(out, " loses %.1f ms",
+                               (double)waits->time / 1e6);
+    }
+    g_string_append_printf(out, " after %s", waits->call);
+}
+
 /* Appends @fault with the nodes that it hit. @strike may be NULL. */
 static void
 put_fault(GString *out, const Shrink *shrink, Fault fault,
@@ -251,13 +269,7 @@ put_fault(GString *out, const Shrink *shrink, Fault fault,
     words = plan_words(&fault, origin != SIM_NEVER ? origin : 0);
     g_string_append(out, words);
     if (strike != NULL && strike->waits.count > 0) {
-        g_string_append_printf(
-            out,
-            ": %" PRIu64 " wait%s, thread %" PRIu64 " loses %.1f ms after %s",
-            strike->waits.count,
-            strike->waits.count > 1 ? "s; in the last" : "",
-            strike->waits.thread, (double)strike->waits.time / 1e6,
-            strike->waits.call);
+        put_waits(out, &strike->waits);
     }
     if (strike != NULL && strike->leader != 0 && scenario->node_count > 1) {
         g_string_append_printf(out, " while n%u leads", strike->leader);
@@ -300,7 +312,7 @@ shrink_recipe(Shrink *shrink)
         put_fault(out, shrink, *fault, strike);
         if (++told == plan_fault_count(plan) && strike != NULL &&
             strike->at > 0 && shrink->answer.cost_ns <= COST_MAX &&
-            !plan_point(fault)) {
+            !plan_point(fault) && fault->kind != FAULT_STARVE) {
             put_window(out, shrink, i, strike, from);
         }
         from = strike != NULL ? strike->at : fault->at;

@@ -83,11 +83,11 @@ says '^the same: VIOLATED'
 
 expect 1 "$seedbed" exec --retest "$alone" ../one/suite
 expect 0 "$seedbed" shrink "$alone"
-says ': [12] waits?[,;].* thread [0-9]+ loses [0-9.]+ ms after [a-z_]+\(\) in work'
+says 'so that (after 1 other wait )?thread [0-9]+ loses [0-9.]+ ms after [a-z_]+\(\) in work'
 build -o ../one/suite -DPATIENCE=2000000
-expect 0 "$seedbed" exec --retest "$alone/shrunk" ../one/suite
+expect 0 "$seedbed" exec --repeat 100 --retest "$alone/shrunk" ../one/suite
 # A retest judges the program that it is given, wherever that lies.
 build -o broken
-expect 1 "$seedbed" exec --retest "$alone/shrunk" ./broken
+expect 1 "$seedbed" exec --repeat 100 --retest "$alone/shrunk" ./broken
 cp ../one/suite fixed
-expect 0 "$seedbed" exec --retest "$alone/shrunk" ./fixed
+expect 0 "$seedbed" exec --repeat 100 --retest "$alone/shrunk" ./fixed
