@@ -8,7 +8,8 @@
  * An invocation has the values {process, operation, size of the key, size of
  * the value}. Its payload is the key, the value and, for a CAS, the expected
  * value. An outcome has the values {process, ClientOutcome, operation, 1 if the
- * answer is that there is no value}. Its payload is the value that was read. */
+ * answer is that there is no value}. Its payload is the value that was read.
+ * A fifth value may give an index, as client_loop_end_at() does. */
 #ifndef SEEDBED_CLIENT_H
 #define SEEDBED_CLIENT_H
 

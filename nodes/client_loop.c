@@ -390,13 +390,21 @@ void
 client_loop_end(ClientLoop *loop, uint64_t id, ClientOutcome outcome,
                 const Slice *value, Effects *fx)
 {
+    client_loop_end_at(loop, id, outcome, value, 0, fx);
+}
+
+void
+client_loop_end_at(ClientLoop *loop, uint64_t id, ClientOutcome outcome,
+                   const Slice *value, uint64_t index, Effects *fx)
+{
     int number = take_answer(loop, id);
-    const Process *process;
+    Process *process;
 
     if (number < 0) {
         return;
     }
     process = process_at(loop, (unsigned)number);
+    process->index = index;
     if ((outcome == CLIENT_FAIL || outcome == CLIENT_MISMATCH) &&
         process->doubtful && !process->exact) {
         outcome = CLIENT_INFO;
@@ -501,14 +509,15 @@ state_outcome(const Process *process, ClientOutcome outcome, const Slice *value,
               Effects *fx)
 {
     uint64_t values[] = {process->name, outcome, process->operation,
-                         value == NULL};
+                         value == NULL,
+                         client_answered(outcome) ? process->index : 0};
     size_t size = value != NULL ? value->size : 0;
     uint8_t *payload = effects_alloc(fx, size);
 
     if (size > 0) {
         memcpy(payload, value->data, size);
     }
-    effects_probe(fx, PROBE_CLIENT_OUTCOME, values, 4, slice_of(payload, size));
+    effects_probe(fx, PROBE_CLIENT_OUTCOME, values, 5, slice_of(payload, size));
 }
 
 static void

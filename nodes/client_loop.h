@@ -98,13 +98,18 @@ void client_loop_step(ClientLoop *loop, const Input *input, Effects *fx);
  * in make(), next() or answer(), or before client_loop_step(). */
 void client_loop_due(ClientLoop *loop, SimTime at);
 
-/* The next four are for answer(). They ignore a call that has ended, or whose
+/* The next five are for answer(). They ignore a call that has ended, or whose
  * request is not at this node any more. */
 
 /* Ends call @id. @value is what the client was told, or NULL if that is
  * nothing. */
 void client_loop_end(ClientLoop *loop, uint64_t id, ClientOutcome outcome,
                      const Slice *value, Effects *fx);
+/* As client_loop_end(), if the answer names the @index of a log at which the
+ * call took effect, or up to which it has read; 0: unknown. The check of
+ * linearizability tries that order first, but does not trust it. */
+void client_loop_end_at(ClientLoop *loop, uint64_t id, ClientOutcome outcome,
+                        const Slice *value, uint64_t index, Effects *fx);
 /* The node refused call @id, which has certainly not happened. The loop sends
  * it to @node, or to any other one if that is 0, as soon as the node has
  * answered the rest. If @node is the same one, it is busy: after a pause, it is

@@ -32,9 +32,10 @@ typedef struct Process {
     SimTime sent_at;     /* or the later time before which no answer is due */
     SimTime waits_until; /* see client_loop_send_waiting() */
     uint64_t id;
-    Slice request; /* kept */
-    uint64_t name; /* in the history, or CLIENT_LOOP_UNSTATED */
-    void *owner;   /* of a call on demand */
+    uint64_t index; /* of the last answer, for client_loop_end_at() */
+    Slice request;  /* kept */
+    uint64_t name;  /* in the history, or CLIENT_LOOP_UNSTATED */
+    void *owner;    /* of a call on demand */
 } Process;
 
 struct ClientLoop {

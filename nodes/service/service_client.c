@@ -36,8 +36,9 @@ service_client_end(ClientLoop *loop, ServiceSession *session,
     }
     switch (reply->status) {
     case SERVICE_OK:
-        client_loop_end(loop, reply->id, CLIENT_OK,
-                        reply->absent ? NULL : &reply->value, fx);
+        client_loop_end_at(loop, reply->id, CLIENT_OK,
+                           reply->absent ? NULL : &reply->value, reply->index,
+                           fx);
         break;
     case SERVICE_NOT_LEADER:
         /* A live node names itself. If the client has another number for it,
@@ -55,7 +56,8 @@ service_client_end(ClientLoop *loop, ServiceSession *session,
         client_loop_doubt(loop, reply->id, fx);
         break;
     case SERVICE_MISMATCH:
-        client_loop_end(loop, reply->id, CLIENT_MISMATCH, NULL, fx);
+        client_loop_end_at(loop, reply->id, CLIENT_MISMATCH, NULL, reply->index,
+                           fx);
         break;
     case SERVICE_INVALID:
         client_loop_end(loop, reply->id, CLIENT_FAIL, NULL, fx);

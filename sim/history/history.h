@@ -73,6 +73,8 @@ typedef struct HistoryEvent {
     unsigned item_count;
     SimTime time;
     bool untimed; /* `time` is only the event's place in the file */
+    /* The index in the log that the answer claims, or 0; not in files. */
+    uint64_t index;
 } HistoryEvent;
 
 typedef struct History History;

@@ -227,6 +227,7 @@ on_return(Linear *linear, const HistoryEvent *event, uint64_t line,
          linear_models_refuse(linear->options.model, &operation->call))) {
         operation->received = text_of(linear, event);
         operation->ended = part->places++;
+        operation->index = event->index;
         operation->state = OPERATION_OK;
         operation->refused = event->type == HISTORY_FAIL;
         part->refused += operation->refused;

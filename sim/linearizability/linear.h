@@ -8,6 +8,9 @@
  * there, and everything that is no longer needed is freed. So if a history has
  * such points, only a part of each key is in memory.
  *
+ * If all answers on a key have an index, the order of the indexes is tried
+ * first. Wrong indexes cost time, but cannot make a bad history pass.
+ *
  * The order of the events counts, not their times. An operation without a
  * return counts as info: it may have happened at any time after its call, or
  * never. An operation with `fail` certainly did not happen.

@@ -51,17 +51,26 @@ linear_pieces_weigh(Linear *linear)
     }
 }
 
+/* Returns the limits for a search after which another one can follow. */
+static LinearLimits
+short_limits(const Linear *linear, const Part *part)
+{
+    LinearLimits limits = linear->options.limits;
+
+    limits.steps = MIN(limits.steps, PIECE_STEPS_0 + (uint64_t)PIECE_STEPS *
+                                                         part->operations->len);
+    return limits;
+}
+
 /* Nothing is under way on @part: find every state it can be in, and let go of
  * what led there. When that is too much work the piece grows. */
 static void
 check_piece(Linear *linear, Part *part)
 {
-    LinearLimits limits = linear->options.limits;
+    LinearLimits limits = short_limits(linear, part);
     GArray *ends = g_array_new(FALSE, FALSE, sizeof(LinearEnd));
     LinearVerdict verdict;
 
-    limits.steps = MIN(limits.steps, PIECE_STEPS_0 + (uint64_t)PIECE_STEPS *
-                                                         part->operations->len);
     gather(linear, part);
     if (is_queue(linear->options.model) && is_long(linear)) {
         g_array_free(ends, TRUE);
@@ -228,14 +237,34 @@ begin_anew(Linear *linear, Part *part, GArray *ends)
     }
 }
 
+/* Returns true if the order that the log suggests explains all answers. */
+static bool
+follows_log(Linear *linear, const Part *part)
+{
+    LinearLimits limits = short_limits(linear, part);
+    unsigned places = linear_log_order(part, linear->ops);
+    LinearVerdict verdict;
+
+    if (places == 0) {
+        return false;
+    }
+    verdict = linear_search_one(
+        linear->search, (const LinearOp *)(const void *)linear->ops->data,
+        linear->ops->len, places, part->from, &limits);
+    linear->counts.steps += linear_search_steps(linear->search);
+    return verdict == LINEAR_GOOD;
+}
+
 /* Nothing more comes. */
 static void
 check_rest(Linear *linear, Part *part)
 {
-    LinearVerdict verdict;
+    LinearVerdict verdict = LINEAR_GOOD;
 
-    gather(linear, part);
-    verdict = search(linear, part, &linear->options.limits, NULL);
+    if (!follows_log(linear, part)) {
+        gather(linear, part);
+        verdict = search(linear, part, &linear->options.limits, NULL);
+    }
     settle(linear, part, verdict);
     /* The states of this search must not use up the memory of the next key. */
     if (memory_of(linear) > linear->options.limits.memory / 2) {

@@ -18,6 +18,7 @@ typedef struct Operation {
     bool refused;           /* its condition did not hold */
     uint32_t called, ended; /* places; LINEAR_NEVER */
     uint32_t newest;        /* Part.newest at its call */
+    uint64_t index;         /* HistoryEvent.index of its answer */
     const char *function;
     uint64_t sent, received; /* words of values as text, if the model has no
                               * call_text() */
@@ -87,6 +88,11 @@ void linear_pieces_returned(Linear *linear, Part *part);
 void linear_pieces_weigh(Linear *linear);
 /* Empties @ends, an array of LinearEnd. */
 void linear_pieces_clear_ends(GArray *ends);
+
+/* Fills @ops with the operations of @part, narrowed to the order of their
+ * indexes, and returns the number of their places. If the indexes give no order
+ * that agrees with the calls and returns, returns 0. */
+unsigned linear_log_order(const Part *part, GArray *ops);
 
 /* If @part has `makers`, call these when an operation begins, when it ends with
  * an answer, and when a new piece begins. */

@@ -3,6 +3,7 @@ libsim_a_SOURCES += %D%/linear.c %D%/linear.h
 libsim_a_SOURCES += %D%/linear_anomalies.c
 libsim_a_SOURCES += %D%/linear_draw.c %D%/linear_draw.h
 libsim_a_SOURCES += %D%/linear_explain.c
+libsim_a_SOURCES += %D%/linear_log_order.c
 libsim_a_SOURCES += %D%/linear_models.c %D%/linear_models.h
 libsim_a_SOURCES += %D%/linear_models_kv.c %D%/linear_models_kv.h
 libsim_a_SOURCES += %D%/linear_models_lease.c

@@ -115,6 +115,7 @@ run_history_outcome(RunHistory *history, SimTime now, const Effect *probe,
         return true; /* already ended: the first outcome counts */
     }
     event.refused = values[1] == CLIENT_MISMATCH;
+    event.index = values[4];
     event.process = values[0] + operation->unknown * HISTORY_NEXT_PROCESS;
     operation->unknown += event.type == HISTORY_INFO;
     fill(&event, operation, known->value);

@@ -262,7 +262,7 @@ push_values(lua_State *lua, const Effect *probe, const char *names)
 {
     Slice payload = record_payload(probe);
 
-    lua_newtable(lua);
+    lua_createtable(lua, 0, (int)MIN(probe->probe.count, PROBE_VALUES_MAX));
     for (unsigned i = 0; i < MIN(probe->probe.count, PROBE_VALUES_MAX); i++) {
         size_t size = strcspn(names, " ");
 

@@ -17,7 +17,7 @@
 
 /* A history in short: "0:write=1" invokes, "0:ok", "0:ok=1", "0:fail",
  * "0:refused" and "0:info" end, "k2/" before the function names a key. Values
- * are numbers, null, 'text', or [lists]. */
+ * are numbers, null, 'text', or [lists]. "0:ok@7" has the index 7. */
 static const struct {
     const char *model, *name, *history;
     LinearVerdict want;
@@ -256,6 +256,10 @@ feed(Linear *linear, const char *text, GError **error)
         process = (unsigned)strtoul(words[i], &name, 10);
         event.process = process;
         name++;
+        if (strchr(name, '@') != NULL) {
+            event.index = strtoull(strchr(name, '@') + 1, NULL, 10);
+            *strchr(name, '@') = '\0';
+        }
         value = strchr(name, '=');
         if (value != NULL) {
             value++;
@@ -619,7 +623,7 @@ values_of(const HistoryEvent *event, LinearValue *room)
  * orders. The loops avoid ck_assert(), which writes each success to a file. */
 START_TEST(as_brute_force)
 {
-    enum { PROCESSES = 4, CALLS = 8, WAYS = 6 };
+    enum { PROCESSES = 4, CALLS = 8, WAYS = 7 };
     unsigned rounds = rounds_of(3000);
     static const char *const models[] = {
         "register", "cas-register", "kv", "counter", "queue", "set", "lease"};
@@ -717,6 +721,10 @@ START_TEST(as_brute_force)
             }
             event.time = ++line;
             for (unsigned i = 0; i < WAYS; i++) {
+                /* The last way gets indexes that are often wrong. */
+                event.index = i == WAYS - 1 ? 1 + (line + 3 * process) /
+                                                      (1 + round % 8) % 7
+                                            : 0;
                 g_assert_true(linear_add(linear[i], &event, line, NULL));
             }
         }
@@ -924,6 +932,57 @@ START_TEST(many_unseen)
     ck_assert(feed(linear, history->str, NULL));
     ck_assert_int_eq(linear_finish(linear), endings[_i].want);
     ck_assert_uint_le(linear_counts(linear)->steps, 20000);
+    linear_free(linear);
+}
+END_TEST
+
+/* Nodes may claim any index. */
+static const struct {
+    const char *history;
+    LinearVerdict want;
+} claims[] = {
+    {"0:write=1 0:ok@1 0:write=2 0:ok@2 0:read 0:ok=1@1", LINEAR_BAD},
+    {"0:write=1 0:ok@2 0:write=2 0:ok@1 0:read 0:ok=1@2", LINEAR_BAD},
+    {"0:write=1 0:ok@1 0:read 0:ok=2@1", LINEAR_BAD},
+    {"0:read 0:ok=1@1 1:write=1 1:info 0:read 0:ok=1@1", LINEAR_BAD},
+    {"0:write=1 0:fail 0:read 0:ok=1@1", LINEAR_BAD},
+    {"0:write=1 0:ok@1 0:write=2 0:ok 0:read 0:ok=1@2", LINEAR_BAD},
+    {"0:write=1 0:ok@1 0:cas=[1,2] 0:refused@2", LINEAR_BAD},
+    {"0:write=1 1:write=2 0:ok@1 1:ok@2 0:read 0:ok=1@2", LINEAR_GOOD},
+    {"0:write=1 0:ok@3 0:write=2 0:ok@2 0:read 0:ok=2@1", LINEAR_GOOD},
+};
+
+START_TEST(wrong_indexes)
+{
+    LinearOptions options = options_of(&linear_models_kv);
+    Linear *linear = linear_new(&options);
+
+    ck_assert(feed(linear, claims[_i].history, NULL));
+    ck_assert_int_eq(linear_finish(linear), claims[_i].want);
+    linear_free(linear);
+}
+END_TEST
+
+/* Twelve adds overlap, and a read has seen six of them and a later one without
+ * an answer. Only the indexes tell which six. */
+START_TEST(right_indexes)
+{
+    g_autoptr(GString) history = g_string_new("12:read ");
+    LinearOptions options = options_of(linear_models_find("counter", NULL));
+    Linear *linear;
+
+    for (unsigned i = 0; i < 12; i++) {
+        g_string_append_printf(history, "%u:add=%u ", i, 1u << i);
+    }
+    g_string_append_printf(history, "13:add=10000 13:info 12:ok=%u@%u ",
+                           10000 + (63 << 6), _i ? 6u : 0u);
+    for (unsigned i = 0; i < 12; i++) {
+        g_string_append_printf(history, "%u:ok@%u ", i, _i ? 12 - i : 0);
+    }
+    options.limits.steps = 200;
+    linear = linear_new(&options);
+    ck_assert(feed(linear, history->str, NULL));
+    ck_assert_int_eq(linear_finish(linear), _i ? LINEAR_GOOD : LINEAR_UNKNOWN);
     linear_free(linear);
 }
 END_TEST
@@ -1199,6 +1258,8 @@ suite(void)
     tcase_add_test(verdict, bounded_memory);
     tcase_add_test(verdict, memory_of_many_keys);
     tcase_add_loop_test(verdict, many_unseen, 0, G_N_ELEMENTS(endings));
+    tcase_add_loop_test(verdict, wrong_indexes, 0, G_N_ELEMENTS(claims));
+    tcase_add_loop_test(verdict, right_indexes, 0, 2);
     tcase_add_test(verdict, limits);
     suite_add_tcase(suite, verdict);
     tcase_add_loop_test(random, as_brute_force, 0, 7);

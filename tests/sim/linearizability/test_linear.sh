@@ -194,3 +194,7 @@ for age in new old; do
 done
 cmp "$folder/old.svg" "$folder/new.svg" || fail "one client became two"
 grep -q 'process 3' "$folder/new.svg" || fail "the client is not drawn"
+
+# With this many clients, only the order of the log gives a verdict in time.
+ends 0 ./seedbed run "$scenario" --seed 1 --no-out \
+    --set clients.0.count=40 --set expect.linearizable=true
