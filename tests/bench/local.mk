@@ -97,6 +97,7 @@ benches += %D%/bench_scale
 %C%_bench_scale_SOURCES = %D%/scale.c $(bench_common) $(bench_launch)
 %C%_bench_scale_CFLAGS = $(BENCH_CFLAGS)
 %C%_bench_scale_LDADD = $(LIBS_SIM)
+EXTRA_DIST += %D%/retention.yaml
 
 benches += %D%/bench_tries
 %C%_bench_tries_SOURCES = %D%/tries.c $(bench_common)

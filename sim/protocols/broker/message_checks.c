@@ -114,8 +114,8 @@ begin(Tracker *tracker)
     tracker->logs = g_ptr_array_new_with_free_func(tracker_log_free);
     tracker->topics =
         g_tree_new_full(compare_text_keys, NULL, NULL, tracker_topic_free);
-    tracker->producers = g_hash_table_new_full(
-        g_int64_hash, g_int64_equal, NULL, (GDestroyNotify)g_ptr_array_unref);
+    tracker->producers = g_hash_table_new(NULL, NULL);
+    tracker->arrays = g_new0(DeltaArrays, 1);
     tracker->disk = tracker_disk_new();
     tracker->memory_limit = tracker->wall_min = UINT64_MAX;
 }
@@ -141,6 +141,8 @@ destroy(void *shared)
         g_hash_table_unref(tracker->producers);
         g_tree_unref(tracker->topics);
         tracker_disk_free(tracker->disk);
+        delta_array_free_all(tracker->arrays);
+        g_free(tracker->arrays);
     }
     g_free(tracker->refusal);
     g_free(tracker);
@@ -227,6 +229,7 @@ observe(void *family, const Record *record)
     if (tracker->nodes == NULL) {
         begin(tracker);
     }
+    delta_array_rest(tracker->arrays);
     tracker->input = record->input;
     tracker->now = checks_now(tracker->checks);
     tracker->node = of_node ? id : 0;

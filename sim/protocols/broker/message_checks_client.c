@@ -29,7 +29,6 @@ tracker_client_clear(void *item)
     TrackedClient *client = item;
 
     if (client->known) {
-        g_ptr_array_unref(client->taken);
         g_array_unref(client->flags);
         frame_clear(&client->in);
     }
@@ -39,10 +38,20 @@ TrackedMessage *
 tracker_client_message(const Tracker *tracker, uint64_t producer,
                        uint64_t sequence)
 {
-    const GPtrArray *all = g_hash_table_lookup(tracker->producers, &producer);
+    DeltaArray *all =
+        g_hash_table_lookup(tracker->producers, GSIZE_TO_POINTER(producer));
+    const TrackedSource *source = all != NULL && sequence - 1 < all->len
+                                      ? delta_array_at(all, sequence - 1)
+                                      : NULL;
 
-    return all != NULL && sequence - 1 < all->len ? all->pdata[sequence - 1]
-                                                  : NULL;
+    return source != NULL ? tracker_message(source->topic, source->place)
+                          : NULL;
+}
+
+static uint64_t *
+taken_at(const TrackedClient *client, uint64_t id)
+{
+    return delta_array_at(client->taken, id);
 }
 
 uint8_t *
@@ -62,14 +71,14 @@ begin_process(const Tracker *tracker, TrackedClient *client)
         client->known = true;
         frame_init(&client->in, BROKER_PACKET_MAX);
         client->first_began = tracker->now;
-        client->taken = g_ptr_array_new();
+        client->taken = delta_array_new(tracker->arrays, sizeof(uint64_t));
         client->flags = g_array_new(false, true, 1);
     }
     client->began = tracker->now;
     client->first_ready = SIM_NEVER;
     client->stream = client->base = client->last_tag = client->expired_tag = 0;
     client->producer = client->outcomes = client->acked_through = 0;
-    g_ptr_array_set_size(client->taken, 0);
+    delta_array_empty(client->taken);
     for (unsigned i = 0; i < client->flags->len; i++) {
         client->flags->data[i] &= TRACKED_ACKED | TRACKED_EVER_TAKEN;
     }
@@ -136,14 +145,15 @@ on_published(Tracker *tracker, NodeId id, const uint64_t *values, Slice topic)
                                   .delay = values[5],
                                   .topic = tracker_topic(tracker, topic),
                                   .client = id});
-    GPtrArray *all =
-        g_hash_table_lookup(tracker->producers, &message->producer);
+    void *producer = GSIZE_TO_POINTER(message->producer);
+    DeltaArray *all = g_hash_table_lookup(tracker->producers, producer);
 
     if (all == NULL) {
-        all = g_ptr_array_new();
-        g_hash_table_insert(tracker->producers, &message->producer, all);
+        all = delta_array_new(tracker->arrays, sizeof(TrackedSource));
+        g_hash_table_insert(tracker->producers, producer, all);
     }
-    g_ptr_array_add(all, message);
+    *(TrackedSource *)delta_array_add(all) =
+        (TrackedSource){message->topic, message->place};
     tracker_client(tracker, id)->producer = message->producer;
 }
 
@@ -210,7 +220,8 @@ on_taken(Tracker *tracker, NodeId id, const uint64_t *values, Slice name)
 {
     TrackedClient *client = tracker_client(tracker, id);
     const TrackedTopic *topic = tracker_topic(tracker, name);
-    TrackedMessage *message = tracker_topic_find(topic, values[1], values[2]);
+    TrackedMessage *message =
+        tracker_topic_find(tracker, topic, values[1], values[2]);
     TrackedPlace at = {topic, values[3], message, NULL, id};
     uint8_t *flags;
 
@@ -243,8 +254,7 @@ on_taken(Tracker *tracker, NodeId id, const uint64_t *values, Slice name)
     }
     *flags |= TRACKED_TAKEN | TRACKED_EVER_TAKEN;
     finish_taken(tracker, client->link, at);
-    g_ptr_array_set_size(client->taken, (int)values[0]);
-    g_ptr_array_add(client->taken, message);
+    *taken_at(client, values[0]) = message->number + 1;
     checks_read_fact(tracker->checks);
     tracker->taken++;
 }
@@ -254,7 +264,7 @@ static void
 give_back(TrackedClient *client, uint64_t first, uint64_t last)
 {
     for (uint64_t at = first; at <= last && at < client->taken->len; at++) {
-        client->taken->pdata[at] = NULL;
+        *taken_at(client, at) = 0;
     }
 }
 
@@ -265,8 +275,10 @@ on_ack(const Tracker *tracker, NodeId id, uint64_t last, bool cumulative)
 
     for (uint64_t at = cumulative ? client->acked_through : last;
          at <= last && at < client->taken->len; at++) {
-        if (client->taken->pdata[at] != NULL) {
-            *tracker_client_flags(tracker, id, client->taken->pdata[at]) |=
+        uint64_t taken = *taken_at(client, at);
+
+        if (taken != 0) {
+            *TRACKED_AT(client->flags, uint8_t, taken - 1) |=
                 TRACKED_ACKED |
                 (at == last || at > client->base ? TRACKED_FINISHED : 0);
         }

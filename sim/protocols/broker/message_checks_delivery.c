@@ -11,24 +11,21 @@ typedef struct Settle {
     unsigned places[]; /* in TrackedLink.tags */
 } Settle;
 
-static TrackedTag *
-tag_at(const TrackedLink *link, uint64_t place)
-{
-    return &g_array_index(link->tags, TrackedTag, place);
-}
-
 /* Returns true if the message at @offset certainly waits for a member. */
 static bool
 is_ready(const Tracker *tracker, const TrackedGroup *group, uint64_t offset,
          uint64_t priority)
 {
-    const TrackedMessage *message = tracker_log_message(group->log, offset);
     const TrackedMark *mark = tracker_mark(group, offset);
+    const TrackedMessage *message;
 
+    if (mark->holder != NULL || mark->acked || mark->doomed ||
+        mark->postponed) {
+        return false;
+    }
+    message = tracker_log_message(group->log, offset);
     return message != NULL && message->priority == priority &&
-           message->due == 0 && mark->holder == NULL && !mark->acked &&
-           !mark->doomed && !mark->postponed &&
-           !tracker_slot(group->log, offset)->damaged &&
+           message->due == 0 && !tracker_slot(group->log, offset)->damaged &&
            !tracker_group_came_late(tracker, group, offset);
 }
 
@@ -54,7 +51,8 @@ static void
 check_order(Tracker *tracker, const TrackedLink *link, TrackedGroup *group,
             const TrackedTag *tag)
 {
-    uint64_t own = tag->message->priority;
+    const TrackedMessage *message = tracker_tag_message(tag);
+    uint64_t own = message->priority;
 
     for (uint64_t priority = own; priority <= group->log->topic->top_priority;
          priority++) {
@@ -73,7 +71,7 @@ check_order(Tracker *tracker, const TrackedLink *link, TrackedGroup *group,
     /* The message may have been unknown when a later one passed it. If it
      * was skipped as damaged, a restart may have found an intact copy. */
     for (uint64_t priority = 0; priority <= own; priority++) {
-        if (group->high[priority] > tag->offset && tag->message->due == 0 &&
+        if (group->high[priority] > tag->offset && message->due == 0 &&
             tracker_mark(group, tag->offset)->sent == 0 &&
             !tracker_slot(group->log, tag->offset)->damaged) {
             report_passed(tracker, link, group, tag->offset,
@@ -119,7 +117,7 @@ static void
 hand_out(Tracker *tracker, TrackedLink *link, TrackedGroup *group,
          unsigned place)
 {
-    TrackedTag *tag = tag_at(link, place);
+    TrackedTag *tag = tracker_tag(link, place);
     TrackedPlace at = tracker_at_group(group, tag->offset, link->client);
     TrackedMark *mark;
 
@@ -131,7 +129,7 @@ hand_out(Tracker *tracker, TrackedLink *link, TrackedGroup *group,
         return;
     }
     check_order(tracker, link, group, tag);
-    mark = tracker_mark(group, tag->offset);
+    mark = tracker_change_mark(group, tag->offset);
     check_repetition(tracker, at, mark, tag->deliveries);
     tag->group = group;
     *mark = (TrackedMark){.holder = tag->open ? link : NULL,
@@ -153,9 +151,10 @@ tracker_delivery(Tracker *tracker, TrackedLink *link,
     TrackedLog *log = tracker_log(tracker, link, packet);
     TrackedGroup *group = g_hash_table_lookup(link->groups, log->topic);
     bool served = tracker_group_is_served(group, link);
-    unsigned first = link->tags->len;
+    unsigned first = (unsigned)link->tags->len;
 
-    if (!link->subscribed || !g_hash_table_contains(link->groups, log->topic) ||
+    if (!link->subscribed ||
+        (group == NULL && !g_hash_table_contains(link->groups, log->topic)) ||
         packet->tag != first + 1 ||
         !topic_frames_check(packet->body, packet->count)) {
         tracker_violate(tracker, "broker-protocol",
@@ -175,7 +174,8 @@ tracker_delivery(Tracker *tracker, TrackedLink *link,
     for (unsigned place = first; place < link->tags->len && !tracker->stopped;
          place++) {
         if (packet->deliveries >= log->topic->deliveries_min) {
-            tracker_topic_doom(tracker, tag_at(link, place)->message,
+            tracker_topic_doom(tracker,
+                               tracker_tag_message(tracker_tag(link, place)),
                                tracker_group_name(tracker, link, log->topic));
         }
         if (served) {
@@ -194,14 +194,14 @@ static TrackedMark *
 mark_of(const TrackedLink *link, const TrackedTag *tag)
 {
     return tracker_group_is_served(tag->group, link)
-               ? tracker_mark(tag->group, tag->offset)
+               ? tracker_change_mark(tag->group, tag->offset)
                : NULL;
 }
 
 static void
 release(TrackedMark *mark, const TrackedTag *tag, bool failed)
 {
-    uint64_t *next = &tag->group->next[tag->message->priority];
+    uint64_t *next = &tag->group->next[tracker_tag_message(tag)->priority];
 
     mark->holder = NULL;
     mark->failed = failed ? tag->deliveries : 0;
@@ -212,14 +212,14 @@ void
 tracker_delivery_reload(Tracker *tracker, const TrackedLink *link)
 {
     for (unsigned place = link->first_open; place < link->tags->len; place++) {
-        const TrackedTag *tag = tag_at(link, place);
-        const TrackedTopic *topic = tag->message->topic;
+        const TrackedTag *tag = tracker_tag(link, place);
+        const TrackedTopic *topic = tag->topic;
         TrackedMark *mark;
 
         if (!tag->open || tag->deliveries < topic->deliveries_min) {
             continue;
         }
-        tracker_topic_doom(tracker, tag->message,
+        tracker_topic_doom(tracker, tracker_tag_message(tag),
                            tracker_group_name(tracker, link, topic));
         mark = mark_of(link, tag);
         if (mark != NULL) {
@@ -232,7 +232,7 @@ void
 tracker_delivery_abandon(TrackedLink *link)
 {
     for (unsigned place = link->first_open; place < link->tags->len; place++) {
-        const TrackedTag *tag = tag_at(link, place);
+        const TrackedTag *tag = tracker_tag(link, place);
         TrackedMark *mark = tag->open ? mark_of(link, tag) : NULL;
 
         if (mark != NULL) {
@@ -246,9 +246,9 @@ tracker_delivery_forget(const Tracker *tracker, TrackedLink *link,
                         const TrackedTopic *topic)
 {
     for (unsigned place = link->first_open; place < link->tags->len; place++) {
-        TrackedTag *tag = tag_at(link, place);
+        TrackedTag *tag = tracker_tag(link, place);
 
-        if (tag->open && tag->message->topic == topic) {
+        if (tag->open && tag->topic == topic) {
             tag->open = false;
             link->settled = tracker->input->now;
         }
@@ -262,8 +262,8 @@ tracker_delivery_expired(Tracker *tracker, TrackedLink *link, uint64_t last)
 
     link->expired = last;
     for (; link->first_open < MIN(last, link->tags->len); link->first_open++) {
-        TrackedTag *tag = tag_at(link, link->first_open);
-        const TrackedTopic *topic = tag->message->topic;
+        TrackedTag *tag = tracker_tag(link, link->first_open);
+        const TrackedTopic *topic = tag->topic;
         TrackedMark *mark;
 
         if (!tag->open) {
@@ -271,8 +271,9 @@ tracker_delivery_expired(Tracker *tracker, TrackedLink *link, uint64_t last)
         }
         if (tracker->input->now - tag->at < topic->ack_timeout) {
             tracker_violate(tracker, "delivery-expired",
-                            (TrackedPlace){topic, tag->offset, tag->message,
-                                           tag->group, link->client},
+                            (TrackedPlace){topic, tag->offset,
+                                           tracker_tag_message(tag), tag->group,
+                                           link->client},
                             "taken back before ack_timeout");
         }
         mark = mark_of(link, tag);
@@ -290,28 +291,29 @@ static bool
 acknowledges(const Settle *settle, const TrackedTag *tag)
 {
     return settle->action == BROKER_ACK ||
-           (settle->action == BROKER_REJECT && tag->message->topic->dead);
+           (settle->action == BROKER_REJECT && tag->topic->dead);
 }
 
 static void
 act(Tracker *tracker, const TrackedLink *link, const Settle *settle,
     TrackedTag *tag)
 {
-    const TrackedTopic *topic = tag->message->topic;
+    const TrackedTopic *topic = tag->topic;
     TrackedMark *mark = mark_of(link, tag);
     bool rejects = settle->action == BROKER_REJECT && !topic->dead;
 
     if (settle->action == BROKER_ACK &&
-        !(*tracker_client_flags(tracker, link->client, tag->message) &
+        !(*tracker_client_flags(tracker, link->client,
+                                tracker_tag_message(tag)) &
           TRACKED_ACKED)) {
         tracker_violate(
             tracker, "client-library",
-            (TrackedPlace){topic, tag->offset, tag->message, tag->group,
-                           link->client},
+            (TrackedPlace){topic, tag->offset, tracker_tag_message(tag),
+                           tag->group, link->client},
             "the library acknowledges a message that the application has not");
     }
     if (rejects) {
-        tracker_topic_doom(tracker, tag->message,
+        tracker_topic_doom(tracker, tracker_tag_message(tag),
                            tracker_group_name(tracker, link, topic));
     }
     tag->open = false;
@@ -338,7 +340,7 @@ tracker_delivery_settle(Tracker *tracker, TrackedLink *link,
     settle->action = (BrokerAction)packet->action;
     settle->due = packet->delay > 0 ? tracker_wall(tracker) + packet->delay : 0;
     for (uint64_t place = first; place < end; place++) {
-        TrackedTag *tag = tag_at(link, place);
+        TrackedTag *tag = tracker_tag(link, place);
 
         if (tag->open) {
             settle->places[settle->count++] = (unsigned)place;
@@ -348,7 +350,7 @@ tracker_delivery_settle(Tracker *tracker, TrackedLink *link,
         }
     }
     while (link->first_open < link->tags->len &&
-           !tag_at(link, link->first_open)->open) {
+           !tracker_tag(link, link->first_open)->open) {
         link->first_open++;
     }
     g_queue_push_tail(&link->settles, settle);
@@ -358,7 +360,7 @@ tracker_delivery_settle(Tracker *tracker, TrackedLink *link,
 static void
 make_durable(const Settle *settle, const TrackedTag *tag, TrackedMark *mark)
 {
-    const TrackedTopic *topic = tag->message->topic;
+    const TrackedTopic *topic = tag->topic;
 
     if (acknowledges(settle, tag)) {
         mark->done = mark->settled = true;
@@ -386,7 +388,7 @@ tracker_delivery_settled(Tracker *tracker, TrackedLink *link,
         return;
     }
     for (uint64_t i = 0; i < settle->count; i++) {
-        TrackedTag *tag = tag_at(link, settle->places[i]);
+        TrackedTag *tag = tracker_tag(link, settle->places[i]);
         TrackedMark *mark = mark_of(link, tag);
 
         if (settle->action == BROKER_TOUCH) {

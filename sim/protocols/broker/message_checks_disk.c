@@ -17,7 +17,7 @@ typedef struct Entry {
 typedef struct File {
     char name[FILE_NAME_MAX + 1];
     bool scratch;
-    GArray *entries;
+    DeltaArray *entries;
     unsigned synced; /* entries */
 } File;
 
@@ -46,19 +46,12 @@ struct TrackedDisk {
     bool recovering;
 };
 
-static void
-free_file(void *file)
-{
-    g_array_unref(((File *)file)->entries);
-    g_free(file);
-}
-
 TrackedDisk *
 tracker_disk_new(void)
 {
     TrackedDisk *disk = g_new0(TrackedDisk, 1);
 
-    disk->files = g_ptr_array_new_with_free_func(free_file);
+    disk->files = g_ptr_array_new_with_free_func(g_free);
     disk->by_name =
         g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     disk->groups = g_string_chunk_new(256);
@@ -94,7 +87,7 @@ file_of(const Tracker *tracker, Slice text, bool fresh)
     file = g_new0(File, 1);
     g_strlcpy(file->name, name, sizeof file->name);
     file->scratch = scratch;
-    file->entries = g_array_new(false, false, sizeof(Entry));
+    file->entries = delta_array_new(tracker->arrays, sizeof(Entry));
     g_ptr_array_add(tracker->disk->files, file);
     g_hash_table_insert(tracker->disk->by_name, g_strdup(key), file);
     return file;
@@ -103,15 +96,15 @@ file_of(const Tracker *tracker, Slice text, bool fresh)
 static const Entry *
 entry_at(const File *file, uint64_t place)
 {
-    return &g_array_index(file->entries, Entry, place);
+    return delta_array_at(file->entries, place);
 }
 
 /* Returns message @index of a batch, or NULL after the last. */
 static TrackedMessage *
-message_of(const Entry *entry, uint64_t index)
+message_of(const Tracker *tracker, const Entry *entry, uint64_t index)
 {
     return entry->kind == TOPIC_BATCH && index < entry->count
-               ? tracker_topic_find(entry->topic, entry->producer,
+               ? tracker_topic_find(tracker, entry->topic, entry->producer,
                                     entry->sequence + index)
                : NULL;
 }
@@ -124,7 +117,7 @@ release_old_slot(const TrackedMessage *message, uint64_t offset)
     TrackedLog *log = message->log;
 
     if (log != NULL && message->sync_failed && message->offset != offset &&
-        tracker_slot(log, message->offset)->message == message &&
+        tracker_slot(log, message->offset)->place == message->place &&
         tracker_log_message(log, message->offset) == NULL) {
         tracker_slot(log, message->offset)->pledge = (Pledge){0};
     }
@@ -191,8 +184,11 @@ on_write(Tracker *tracker, File *file, const Effect *effect)
             entry.kind = (TopicRecordKind)record->kind;
             entry.topic = tracker_topic(tracker, record->topic);
             entry.topic->spilled |= file->scratch;
-            entry.group = g_string_chunk_insert_const(
-                tracker->disk->groups, topic_name_copy(record->group, group));
+            entry.group = record->group.size == 0
+                              ? ""
+                              : g_string_chunk_insert_const(
+                                    tracker->disk->groups,
+                                    topic_name_copy(record->group, group));
             entry.offset = record->offset;
             entry.count = record->count;
             entry.floor = record->floor;
@@ -209,9 +205,10 @@ on_write(Tracker *tracker, File *file, const Effect *effect)
                 "the log remembers a sequence number that no producer has "
                 "used");
         }
-        g_array_append_val(file->entries, entry);
-        for (uint64_t i = 0;
-             !file->scratch && (message = message_of(&entry, i)) != NULL; i++) {
+        *(Entry *)delta_array_add(file->entries) = entry;
+        for (uint64_t i = 0; !file->scratch &&
+                             (message = message_of(tracker, &entry, i)) != NULL;
+             i++) {
             message->written = true;
             message->written_at = entry.offset + i;
             release_old_slot(message, entry.offset + i);
@@ -229,7 +226,8 @@ on_synced(Tracker *tracker, const Request *request, bool failed)
     for (uint64_t place = file->synced; place < end && !file->scratch;
          place++) {
         for (uint64_t i = 0;
-             (message = message_of(entry_at(file, place), i)) != NULL; i++) {
+             (message = message_of(tracker, entry_at(file, place), i)) != NULL;
+             i++) {
             message->synced |= !failed;
             message->sync_failed = failed;
         }
@@ -258,7 +256,7 @@ forget(const TrackedLog *log, const Entry *entry)
         }
         for (uint64_t offset = MAX(entry->offset, group->base); offset < end;
              offset++) {
-            TrackedMark *mark = tracker_mark(group, offset);
+            TrackedMark *mark = tracker_change_mark(group, offset);
 
             mark->forgotten = true;
             mark->settled = mark->buried = false;
@@ -282,7 +280,8 @@ note_damage(Tracker *tracker, const File *file, const Entry *entry, bool last)
     }
     log->damaged = true;
     g_array_append_val(tracker->disk->damages, damage);
-    for (uint64_t i = 0; (message = message_of(entry, i)) != NULL; i++) {
+    for (uint64_t i = 0; (message = message_of(tracker, entry, i)) != NULL;
+         i++) {
         message->damaged = tracker_slot(log, entry->offset + i)->damaged = true;
     }
     if (tracker->disk->recovering) {
@@ -304,7 +303,7 @@ on_read(Tracker *tracker, const Request *request, Slice bytes)
 {
     const File *file = request->file;
     unsigned vouched = 0; /* an intact entry says that so many were synced */
-    unsigned cut = file->entries->len;
+    unsigned cut = (unsigned)file->entries->len;
 
     for (unsigned place = cut;
          place-- > 0 && entry_at(file, place)->position >= request->from;) {
@@ -331,8 +330,9 @@ on_read(Tracker *tracker, const Request *request, Slice bytes)
 }
 
 static void
-on_line(const TrackedDisk *disk, Slice text)
+on_line(const Tracker *tracker, Slice text)
 {
+    const TrackedDisk *disk = tracker->disk;
     g_autofree char *line = g_strndup((const char *)text.data, text.size);
 
     for (unsigned place = disk->damages->len; place-- > 0;) {
@@ -342,7 +342,8 @@ on_line(const TrackedDisk *disk, Slice text)
             strstr(line, damage->file->name) == NULL) {
             continue;
         }
-        for (uint64_t i = 0; message_of(&damage->entry, i) != NULL; i++) {
+        for (uint64_t i = 0; message_of(tracker, &damage->entry, i) != NULL;
+             i++) {
             tracker_slot(damage->log, damage->entry.offset + i)->reported =
                 true;
         }
@@ -421,7 +422,7 @@ tracker_disk_effect(Tracker *tracker, const Effect *effect)
 
         g_array_append_val(disk->requests, request);
     } else if (effect->kind == EFFECT_PROBE && effect->probe.id == PROBE_LOG) {
-        on_line(disk, effect->parts[0]);
+        on_line(tracker, effect->parts[0]);
     } else if (effect->kind == EFFECT_PROBE &&
                effect->probe.id == PROBE_READY && disk->recovering) {
         on_ready(tracker);

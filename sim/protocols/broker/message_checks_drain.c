@@ -13,6 +13,7 @@ typedef struct Drain {
     SimTime start;   /* from when the time counts for the current topic */
     SimTime longest; /* that anything took from its start */
     TrackedPlace slowest;
+    TrackedMessage slowest_message; /* a copy, because messages move */
     bool any_due;
     const char *lacks;
     bool broken, excused;
@@ -49,6 +50,8 @@ measure(Drain *drain, TrackedPlace at, SimTime done)
     if (done > start + drain->longest) {
         drain->longest = done - start;
         drain->slowest = at;
+        drain->slowest_message = *at.message;
+        drain->slowest.message = &drain->slowest_message;
     }
 }
 
@@ -173,7 +176,7 @@ check_group(Drain *drain, NodeId member, const TrackedGroup *group,
         return;
     }
     for (unsigned i = 0; i < topic->messages->len; i++) {
-        const TrackedMessage *message = topic->messages->pdata[i];
+        const TrackedMessage *message = tracker_walk(topic, i);
 
         all_due &= due_at(drain, message) <= drain->cutoff;
         if (is_owed(drain, message)) {
@@ -225,7 +228,7 @@ check_kept(Drain *drain, const TrackedLog *log)
         }
     }
     for (unsigned i = 0; unread && i < topic->messages->len; i++) {
-        const TrackedMessage *message = topic->messages->pdata[i];
+        const TrackedMessage *message = tracker_walk(topic, i);
 
         if (message->log == log && is_owed(drain, message)) {
             tracker_violate(drain->tracker, "drained",
@@ -244,7 +247,7 @@ check_topic(Drain *drain, const TrackedTopic *topic)
     drain->start = drain->calm;
     /* Each message that counts may move the start. */
     for (unsigned i = 0; i < topic->messages->len; i++) {
-        SimTime due = due_at(drain, topic->messages->pdata[i]);
+        SimTime due = due_at(drain, tracker_walk(topic, i));
 
         if (due <= drain->cutoff) {
             drain->start = MAX(drain->start, due);
@@ -252,7 +255,7 @@ check_topic(Drain *drain, const TrackedTopic *topic)
         }
     }
     for (unsigned i = 0; i < topic->messages->len; i++) {
-        const TrackedMessage *message = topic->messages->pdata[i];
+        const TrackedMessage *message = tracker_walk(topic, i);
 
         if (message->published <= drain->start) {
             measure(drain, tracker_at_message(message), message->answered);
@@ -361,12 +364,12 @@ check_cut(Drain *drain, NodeId member, const TrackedGroup *group)
                      g_hash_table_lookup(link->groups, topic) == group;
 
         for (unsigned k = 0; loses && k < link->tags->len; k++) {
-            excused[g_array_index(link->tags, TrackedTag, k).message->number] =
-                true;
+            excused[tracker_tag_message(tracker_tag(link, k))->number] = true;
+            delta_array_rest(tracker->arrays);
         }
     }
     for (unsigned i = 0; i < topic->messages->len && !tracker->stopped; i++) {
-        const TrackedMessage *message = topic->messages->pdata[i];
+        const TrackedMessage *message = tracker_walk(topic, i);
 
         if (message->published > tracker_client(tracker, member)->first_ready &&
             is_owed(drain, message) && message->pledge.level >= BROKER_SYNCED &&
@@ -403,7 +406,7 @@ check_administered(Drain *drain, NodeId member, const TrackedTopic *topic)
                 : client->ready_changed;
     since = MAX(since, tracker_delete_last(tracker, topic, NULL));
     for (unsigned i = 0; i < topic->messages->len; i++) {
-        const TrackedMessage *message = topic->messages->pdata[i];
+        const TrackedMessage *message = tracker_walk(topic, i);
 
         if (message->arrived > since && is_owed(drain, message) &&
             !message->doomed && !was_taken(tracker, members, message)) {
@@ -459,26 +462,27 @@ check_lost(Drain *drain, const TrackedTopic *topic, const TrackedGroup *group)
 {
     Tracker *tracker = drain->tracker;
     g_autoptr(GArray) members = NULL;
-    const TrackedMessage *first = NULL;
-    unsigned count = 0;
+    unsigned place = 0, count = 0;
 
     if (may_lose(tracker, topic) || topic->administered) {
         return;
     }
     members = members_of(tracker, topic, group);
     for (unsigned i = 0; i < topic->messages->len; i++) {
-        const TrackedMessage *message = topic->messages->pdata[i];
+        const TrackedMessage *message = tracker_walk(topic, i);
 
         if (message->pledge.tenure != NULL && !message->refused &&
             (message->answered != 0 || topic->dead) && !message->doomed &&
             due_at(drain, message) <= drain->cutoff &&
             (group == NULL || was_meant_for(tracker, group, message)) &&
             !was_taken(tracker, members, message)) {
-            first = first ?: message;
+            place = place ?: message->place;
             count++;
         }
     }
-    if (first != NULL) {
+    if (place != 0) {
+        const TrackedMessage *first = tracker_message(topic, place);
+
         tracker_violate(
             tracker, "drained",
             (TrackedPlace){topic, TRACKED_NOWHERE, first, group, 0},

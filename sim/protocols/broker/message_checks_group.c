@@ -6,13 +6,6 @@
 /* A topic may end after 10 s without use. The broker's clock may be fast. */
 #define SPARE_AFTER (9900 * SIM_MS)
 
-void
-tracker_group_free(void *group)
-{
-    g_array_unref(((TrackedGroup *)group)->marks);
-    g_free(group);
-}
-
 bool
 tracker_group_wants(const TrackedLink *link, const TrackedTopic *topic)
 {
@@ -129,7 +122,8 @@ pass(Tracker *tracker, const TrackedLink *link, TrackedGroup *group,
                          group->tenure == link->tenure;
         group->skipped_unknown |= at.message == NULL && !slot.damaged;
     } else if (mark.doomed) {
-        expect_dead_letter(tracker, link, group, slot.message);
+        expect_dead_letter(tracker, link, group,
+                           tracker_message(group->log->topic, slot.place));
     } else if (slot.damaged) {
         tracker_violate(
             tracker, "damage-reported", at,
@@ -163,17 +157,21 @@ tracker_group_advance(Tracker *tracker, const TrackedLink *link,
     group->tenure = link->tenure;
 }
 
-/* The broker has lost all about @group that was not durable. */
+/* The broker has lost all about @group that was not durable. The caller must
+ * hold no item of a DeltaArray. */
 static void
 change_tenure(TrackedGroup *group)
 {
-    for (unsigned i = 0; i < group->marks->len; i++) {
-        TrackedMark *mark = &g_array_index(group->marks, TrackedMark, i);
+    for (uint64_t offset = MAX(group->changed, group->base);
+         offset - group->base < group->marks->len; offset++) {
+        TrackedMark *mark = tracker_mark(group, offset);
 
         mark->holder = NULL;
         mark->failed = 0;
         mark->done = mark->settled;
+        delta_array_rest(group->marks->owner);
     }
+    group->changed = UINT64_MAX;
     memset(group->next, 0, sizeof group->next);
     group->missable = group->told = 0;
     group->missed = MIN(group->missed, group->told_ever);
@@ -247,7 +245,8 @@ find(const TrackedLog *log, const TrackedLink *link, const char *name)
 static unsigned
 flags_at(const Tracker *tracker, const TrackedGroup *group, uint64_t offset)
 {
-    const TrackedMessage *message = tracker_slot(group->log, offset)->message;
+    const TrackedMessage *message = tracker_message(
+        group->log->topic, tracker_slot(group->log, offset)->place);
 
     return message != NULL
                ? *tracker_client_flags(tracker, group->owner->client, message)
@@ -318,7 +317,7 @@ begin(Tracker *tracker, const TrackedLink *link, TrackedGroup *group,
         group->left) {
         group->left = false;
         group->base = start;
-        g_array_set_size(group->marks, 0);
+        delta_array_empty(group->marks);
     }
     if (group->owner != NULL && !group->log->cut) {
         reset_marks(tracker, group, start);
@@ -367,7 +366,7 @@ join(Tracker *tracker, TrackedLink *link, TrackedLog *log,
         group->log = log;
         group->founded = name[0] == '\0' ? client->began : client->first_began;
         g_strlcpy(group->name, name, sizeof group->name);
-        group->marks = g_array_new(false, true, sizeof(TrackedMark));
+        group->marks = delta_array_new(tracker->arrays, sizeof(TrackedMark));
         g_ptr_array_add(log->groups, group);
         begin(tracker, link, group, packet);
     } else if (group != NULL && group->owner != NULL &&

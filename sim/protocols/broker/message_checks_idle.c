@@ -10,7 +10,7 @@ is_refused(const TrackedTopic *topic)
     bool refused = false;
 
     for (unsigned i = 0; i < topic->messages->len; i++) {
-        const TrackedMessage *message = topic->messages->pdata[i];
+        const TrackedMessage *message = tracker_walk(topic, i);
 
         if (message->pledge.tenure != NULL) {
             return false;

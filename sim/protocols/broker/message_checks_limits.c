@@ -108,10 +108,9 @@ tracker_limits_sent(Tracker *tracker, TrackedLink *link,
 static const char *
 judge_deadlines(const Tracker *tracker, const TrackedLink *link)
 {
-    const TrackedTag *oldest =
-        link->first_open < link->tags->len
-            ? &g_array_index(link->tags, TrackedTag, link->first_open)
-            : NULL;
+    const TrackedTag *oldest = link->first_open < link->tags->len
+                                   ? tracker_tag(link, link->first_open)
+                                   : NULL;
     SimTime now = tracker->input->now;
 
     if (now > tracker->nodes[link->node].stop_by) {
@@ -121,8 +120,7 @@ judge_deadlines(const Tracker *tracker, const TrackedLink *link)
         return "the broker sends no heartbeat";
     }
     if (oldest != NULL && oldest->open && link->settles.length == 0 &&
-        now - MAX(oldest->at, link->settled) >
-            oldest->message->topic->ack_timeout_max) {
+        now - MAX(oldest->at, link->settled) > oldest->topic->ack_timeout_max) {
         return "the consumer keeps a message after ack_timeout";
     }
     return NULL;

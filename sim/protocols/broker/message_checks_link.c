@@ -23,7 +23,7 @@ open_link(Tracker *tracker, LinkId id)
     link->groups = g_hash_table_new(NULL, NULL);
     link->ranges = g_array_new(false, false, sizeof(TrackedRange));
     link->names = g_hash_table_new(NULL, NULL);
-    link->tags = g_array_new(false, false, sizeof(TrackedTag));
+    link->tags = delta_array_new(tracker->arrays, sizeof(TrackedTag));
     g_ptr_array_add(tracker->links, link);
     g_tree_insert(tracker->nodes[link->node].links, link, link);
     if (!tracker_client(tracker, link->client)->known) {
@@ -56,7 +56,6 @@ tracker_link_free(void *item)
     g_hash_table_unref(link->groups);
     g_array_unref(link->ranges);
     g_hash_table_unref(link->names);
-    g_array_unref(link->tags);
     g_queue_clear_full(&link->settles, g_free);
     g_free(link->list);
     g_free(link->deletion);

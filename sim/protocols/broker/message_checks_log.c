@@ -15,8 +15,8 @@ add_log(Tracker *tracker, TrackedTopic *topic, const Tenure *tenure)
     log->topic = topic;
     log->tenure = tenure;
     log->cut = topic->administered;
-    log->slots = g_array_new(false, true, sizeof(TrackedSlot));
-    log->groups = g_ptr_array_new_with_free_func(tracker_group_free);
+    log->slots = delta_array_new(tracker->arrays, sizeof(TrackedSlot));
+    log->groups = g_ptr_array_new_with_free_func(g_free);
     g_ptr_array_add(tracker->logs, log);
     return log;
 }
@@ -26,7 +26,6 @@ tracker_log_free(void *item)
 {
     TrackedLog *log = item;
 
-    g_array_unref(log->slots);
     g_ptr_array_unref(log->groups);
     g_free(log);
 }
@@ -121,16 +120,23 @@ tracker_log_binds(Pledge pledge, const TrackedMessage *message)
              !message->sync_failed));
 }
 
+/* Returns true if @slot cannot have lost its @message. */
+static inline bool
+is_certain(const TrackedLog *log, const TrackedSlot *slot,
+           const TrackedMessage *message)
+{
+    return log->tenure != NULL || tracker_log_binds(slot->pledge, message);
+}
+
 TrackedMessage *
 tracker_log_message(const TrackedLog *log, uint64_t offset)
 {
     const TrackedSlot *slot =
         offset < log->slots->len ? tracker_slot(log, offset) : NULL;
+    TrackedMessage *message =
+        slot != NULL ? tracker_message(log->topic, slot->place) : NULL;
 
-    return slot != NULL && (log->tenure != NULL ||
-                            tracker_log_binds(slot->pledge, slot->message))
-               ? slot->message
-               : NULL;
+    return message != NULL && is_certain(log, slot, message) ? message : NULL;
 }
 
 static void
@@ -154,10 +160,14 @@ static bool
 has_one_place(const Tracker *tracker, const TrackedLog *log,
               const TrackedMessage *message)
 {
+    const TrackedSlot *slot;
+
+    if (message->log != log || log->topic->dead || message->damaged) {
+        return false;
+    }
+    slot = tracker_slot(log, message->offset);
     /* The broker's clock may be a little fast. */
-    return message != NULL && message->log == log && !log->topic->dead &&
-           !message->damaged &&
-           tracker_log_message(log, message->offset) == message &&
+    return slot->place == message->place && is_certain(log, slot, message) &&
            (message->arrivals < 2 || tracker->now - message->arrived <
                                          log->topic->dedup_window / 100 * 99);
 }
@@ -179,8 +189,9 @@ static void
 check_order(Tracker *tracker, const TrackedLog *log,
             const TrackedMessage *early, const TrackedMessage *late)
 {
-    if (has_one_place(tracker, log, early) &&
-        has_one_place(tracker, log, late) && early->offset > late->offset) {
+    if (early != NULL && late != NULL && early->offset > late->offset &&
+        has_one_place(tracker, log, early) &&
+        has_one_place(tracker, log, late)) {
         tracker_violate(tracker, "producer-order", tracker_at_message(early),
                         "the producer's later message %" PRIu64
                         " has the lower offset %" PRIu64,
@@ -215,8 +226,9 @@ place(Tracker *tracker, TrackedLog *log, uint64_t offset,
                         ", within dedup_window",
                         offset);
     }
-    strengthen(&slot->pledge, pledge, slot->message);
-    slot->message = message;
+    strengthen(&slot->pledge, pledge, tracker_message(log->topic, slot->place));
+    g_assert(message->topic == log->topic);
+    slot->place = message->place;
     if (pledge.level == strongest(tracker, log)) {
         log->visible = MAX(log->visible, offset + 1);
     }
@@ -225,8 +237,10 @@ place(Tracker *tracker, TrackedLog *log, uint64_t offset,
         message->log = log;
         message->offset = offset;
     }
-    check_order(tracker, log, message->previous, message);
-    check_order(tracker, log, message, message->next);
+    check_order(tracker, log, tracker_message(log->topic, message->previous),
+                message);
+    check_order(tracker, log, message,
+                tracker_message(log->topic, message->next));
     tracker_log_refused(tracker, message);
 }
 
@@ -384,18 +398,18 @@ tracker_log_deliver(Tracker *tracker, TrackedLink *link, TrackedLog *log,
     log->epoch = packet->epoch;
     for (uint64_t i = 0;
          !tracker->stopped && topic_frames_next(&frames, &bytes); i++) {
-        TrackedTag tag = {.message =
-                              tracker_topic_find(log->topic, packet->producer,
-                                                 packet->sequence + i),
+        TrackedMessage *message = tracker_topic_find(
+            tracker, log->topic, packet->producer, packet->sequence + i);
+        TrackedTag tag = {.topic = log->topic,
                           .offset = packet->offset + i,
                           .at = tracker->input->now,
                           .deliveries = (uint32_t)packet->deliveries,
                           .open = link->prefetch > 0};
-        TrackedPlace at = {log->topic, tag.offset, tag.message,
+        TrackedPlace at = {log->topic, tag.offset, message,
                            g_hash_table_lookup(link->groups, log->topic),
                            link->client};
 
-        if (tag.message == NULL) {
+        if (message == NULL) {
             tracker_violate(
                 tracker, log->topic->dead ? "dead-letter" : "message-topic", at,
                 "%s",
@@ -407,9 +421,11 @@ tracker_log_deliver(Tracker *tracker, TrackedLink *link, TrackedLog *log,
         }
         check_content(tracker, at, log, packet, bytes);
         tracker_delete_delivered(tracker, link, at);
-        place(tracker, log, tag.offset, tag.message, pledge);
-        strengthen(&tag.message->pledge, pledge, tag.message);
+        place(tracker, log, tag.offset, message, pledge);
+        strengthen(&message->pledge, pledge, message);
         tracker_slot(log, tag.offset)->delivered = true;
-        g_array_append_val(link->tags, tag);
+        tag.place = message->place;
+        link->first_open += !tag.open && link->first_open == link->tags->len;
+        *tracker_tag(link, link->tags->len) = tag;
     }
 }

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The state of the tracker. Everything lives until the end of the run. Times
- * are true ones, unless a comment names another clock. */
+ * are true ones, unless a comment names another clock.
+ *
+ * Items that exist for each message are in a DeltaArray, and move between two
+ * records. So they refer to a message by its `place`, not by a pointer. */
 #ifndef SEEDBED_MESSAGE_CHECKS_PRIVATE_H
 #define SEEDBED_MESSAGE_CHECKS_PRIVATE_H
 
@@ -9,6 +12,7 @@
 #include "nodes/broker/broker_packet.h"
 #include "nodes/broker/settings/broker_settings.h"
 #include "sim/protocols/broker/message_checks.h"
+#include "sim/util/delta_array.h"
 
 typedef struct TrackedLog TrackedLog;
 typedef struct TrackedLink TrackedLink;
@@ -31,11 +35,13 @@ typedef struct Pledge {
 
 typedef struct TrackedTopic {
     char name[TOPIC_NAME_SIZE];
-    bool dead;             /* it has dead letters */
-    GPtrArray *messages;   /* in the order of publishing */
-    GHashTable *by_number; /* the same, by producer and sequence */
-    GHashTable *latest;    /* the last one of each producer */
-    TrackedLog *durable;   /* or NULL */
+    size_t name_size;
+    bool dead;            /* it has dead letters */
+    DeltaArray *messages; /* TrackedMessage, in the order of publishing */
+    GHashTable
+        *letters; /* the places of dead letters, by producer and sequence */
+    GHashTable *latest;  /* the place of each producer's last message */
+    TrackedLog *durable; /* or NULL */
     uint64_t top_priority;
     /* Upper bounds, from all that has reached a broker. */
     uint64_t arrivals, unanswered, size, largest_batch;
@@ -54,8 +60,9 @@ typedef struct TrackedTopic {
 struct TrackedMessage {
     uint64_t producer, sequence, hash, priority;
     TrackedTopic *topic;
-    TrackedMessage *previous, *next; /* of its producer in its topic */
-    unsigned number;                 /* among all messages */
+    unsigned place;          /* in its topic, from 1 */
+    unsigned previous, next; /* places of its producer's messages, or 0 */
+    unsigned number;         /* among all messages */
     NodeId client;
     unsigned arrivals;
     SimTime published, delay, arrived;
@@ -72,10 +79,16 @@ struct TrackedMessage {
     uint64_t written_at; /* its offset in the last write */
 };
 
+/* A message that a client has published. */
+typedef struct TrackedSource {
+    TrackedTopic *topic;
+    uint64_t place;
+} TrackedSource;
+
 /* One offset of a log. */
 typedef struct TrackedSlot {
-    TrackedMessage *message; /* NULL if no packet has shown it */
     Pledge pledge;
+    unsigned place; /* of its message; 0 if no packet has shown it */
     bool delivered, damaged, reported;
 } TrackedSlot;
 
@@ -84,7 +97,7 @@ struct TrackedLog {
     TrackedTopic *topic;
     const Tenure *tenure; /* NULL if it is durable */
     uint64_t epoch;       /* of its deliveries, or 0 */
-    GArray *slots;
+    DeltaArray *slots;
     uint64_t visible; /* consumers can get the offsets below this one */
     SimTime used;
     GPtrArray *groups;
@@ -126,7 +139,8 @@ typedef struct TrackedGroup {
     SimTime ended;       /* when the process of its owner ended, or 0 */
     uint64_t joined_end; /* retention may have removed offsets below this */
     uint64_t base, floor;
-    GArray *marks; /* from `base` on */
+    DeltaArray *marks; /* from `base` on */
+    uint64_t changed;  /* a new tenure changes no mark below this offset */
     /* For each priority: no ready message is below `next`, and all deliveries
      * were below `high`. */
     uint64_t next[TOPIC_PRIORITY_MAX + 1], high[TOPIC_PRIORITY_MAX + 1];
@@ -139,7 +153,8 @@ typedef struct TrackedGroup {
 /* One delivered message. */
 typedef struct TrackedTag {
     TrackedGroup *group; /* NULL if the group is not judged on this link */
-    TrackedMessage *message;
+    TrackedTopic *topic;
+    uint64_t place; /* of its message */
     uint64_t offset;
     SimTime at; /* when it was sent or touched, on the broker's clock */
     uint32_t deliveries;
@@ -186,7 +201,7 @@ struct TrackedLink {
     GArray *ranges;        /* TrackedRange */
     GHashTable *groups;    /* TrackedGroup by TrackedTopic */
     GHashTable *names; /* of the groups that it has joined, by TrackedTopic */
-    GArray *tags;      /* TrackedTag; tag 1 is first */
+    DeltaArray *tags;  /* TrackedTag; tag 1 is first */
     unsigned first_open;
     uint64_t expired;  /* the tag of an EXPIRED that awaits RESUME, or 0 */
     GQueue settles;    /* that have no answer yet */
@@ -214,7 +229,7 @@ typedef struct TrackedClient {
     const TrackedLink *link; /* the last one that was welcomed */
     uint64_t producer, outcomes;
     uint64_t told, missed;
-    GPtrArray *taken; /* TrackedMessage or NULL, by id */
+    DeltaArray *taken; /* by id: 1 + TrackedMessage.number, or 0 */
     uint64_t acked_through;
     GArray *flags; /* a byte for each TrackedMessage.number */
     /* Its own end of its connection. An id is `base` plus a tag. */
@@ -250,7 +265,9 @@ typedef struct Tracker {
     GPtrArray *settings, *tenures, *links, *logs;
     GPtrArray *deleters;   /* each TrackedLink that has a deletion */
     GTree *topics;         /* by name */
-    GHashTable *producers; /* for each id, its messages by sequence - 1 */
+    GHashTable *producers; /* for each id, TrackedSource by sequence - 1 */
+    DeltaArrays *arrays;
+    TrackedTopic *last_topic; /* that was looked up, or NULL */
     TrackedDisk *disk;
     unsigned full_disks; /* such faults in force */
     bool flipped;        /* a disk has damaged data */
@@ -298,16 +315,52 @@ tracker_grow(GArray *array, uint64_t index)
     return array->data;
 }
 
+/* Returns NULL if @place is 0. */
+static inline TrackedMessage *
+tracker_message(const TrackedTopic *topic, uint64_t place)
+{
+    return place != 0 ? delta_array_at(topic->messages, place - 1) : NULL;
+}
+
+/* Returns message @index of @topic, for a loop over all of them. It calls
+ * delta_array_rest(), so the caller must hold no other item. */
+static inline const TrackedMessage *
+tracker_walk(const TrackedTopic *topic, uint64_t index)
+{
+    delta_array_rest(topic->messages->owner);
+    return delta_array_at(topic->messages, index);
+}
+
+static inline TrackedTag *
+tracker_tag(const TrackedLink *link, uint64_t place)
+{
+    return delta_array_at(link->tags, place);
+}
+
+static inline TrackedMessage *
+tracker_tag_message(const TrackedTag *tag)
+{
+    return tracker_message(tag->topic, tag->place);
+}
+
 static inline TrackedSlot *
 tracker_slot(const TrackedLog *log, uint64_t offset)
 {
-    return TRACKED_AT(log->slots, TrackedSlot, offset);
+    return delta_array_at(log->slots, offset);
 }
 
 static inline TrackedMark *
 tracker_mark(const TrackedGroup *group, uint64_t offset)
 {
-    return TRACKED_AT(group->marks, TrackedMark, offset - group->base);
+    return delta_array_at(group->marks, offset - group->base);
+}
+
+/* Use it to change the `holder`, `failed`, `done` or `settled` of a mark. */
+static inline TrackedMark *
+tracker_change_mark(TrackedGroup *group, uint64_t offset)
+{
+    group->changed = MIN(group->changed, offset);
+    return tracker_mark(group, offset);
 }
 
 static inline TrackedClient *
@@ -338,7 +391,8 @@ void tracker_topic_free(void *topic);
 /* Adds a copy of @message to its topic, and returns the copy. */
 TrackedMessage *tracker_topic_add(Tracker *tracker, TrackedMessage message);
 /* Returns NULL if nobody has published this message to @topic. */
-TrackedMessage *tracker_topic_find(const TrackedTopic *topic, uint64_t producer,
+TrackedMessage *tracker_topic_find(const Tracker *tracker,
+                                   const TrackedTopic *topic, uint64_t producer,
                                    uint64_t sequence);
 /* Allows @message to become a dead letter of @group. Returns that letter. */
 TrackedMessage *tracker_topic_doom(Tracker *tracker, TrackedMessage *message,
@@ -387,7 +441,6 @@ void tracker_group_forget(Tracker *tracker, TrackedLink *link,
                           const BrokerPacket *packet);
 void tracker_group_advance(Tracker *tracker, const TrackedLink *link,
                            TrackedGroup *group, uint64_t floor);
-void tracker_group_free(void *group);
 
 /* message_checks_delivery.c */
 void tracker_delivery(Tracker *tracker, TrackedLink *link,

@@ -63,18 +63,23 @@ tracker_topic_configure(Tracker *tracker, Slice text)
     }
 }
 
+/* A key of TrackedTopic.letters. */
+typedef struct Number {
+    uint64_t producer, sequence;
+} Number;
+
 static guint
 hash_number(const void *item)
 {
-    const TrackedMessage *message = item;
+    const Number *number = item;
 
-    return (guint)hash_pair(message->producer, message->sequence);
+    return (guint)hash_pair(number->producer, number->sequence);
 }
 
 static gboolean
 same_number(const void *left, const void *right)
 {
-    const TrackedMessage *a = left, *b = right;
+    const Number *a = left, *b = right;
 
     return a->producer == b->producer && a->sequence == b->sequence;
 }
@@ -83,18 +88,25 @@ TrackedTopic *
 tracker_topic(Tracker *tracker, Slice name)
 {
     char copy[TOPIC_NAME_SIZE];
-    TrackedTopic *topic =
-        g_tree_lookup(tracker->topics, topic_name_copy(name, copy));
+    TrackedTopic *topic = tracker->last_topic;
 
+    if (topic != NULL && name.size == topic->name_size &&
+        memcmp(name.data, topic->name, name.size) == 0) {
+        return topic;
+    }
+    topic = g_tree_lookup(tracker->topics, topic_name_copy(name, copy));
     if (topic != NULL) {
+        tracker->last_topic = topic->name_size > 0 ? topic : NULL;
         return topic;
     }
     topic = g_new0(TrackedTopic, 1);
     g_tree_insert(tracker->topics, topic_name_copy(name, topic->name), topic);
+    topic->name_size = strlen(topic->name);
     topic->dead = topic_name_is_dead(copy);
-    topic->messages = g_ptr_array_new_with_free_func(g_free);
-    topic->by_number = g_hash_table_new(hash_number, same_number);
-    topic->latest = g_hash_table_new(g_int64_hash, g_int64_equal);
+    topic->messages = delta_array_new(tracker->arrays, sizeof(TrackedMessage));
+    topic->letters =
+        g_hash_table_new_full(hash_number, same_number, g_free, NULL);
+    topic->latest = g_hash_table_new(NULL, NULL);
     topic->ack_timeout = topic->dedup_window = topic->slow_timeout = UINT64_MAX;
     topic->buffer_size = topic->buffer_bytes = UINT64_MAX;
     topic->retention_size = topic->retention_age = UINT64_MAX;
@@ -111,38 +123,46 @@ tracker_topic_free(void *item)
 {
     TrackedTopic *topic = item;
 
-    g_hash_table_unref(topic->by_number);
+    g_hash_table_unref(topic->letters);
     g_hash_table_unref(topic->latest);
-    g_ptr_array_unref(topic->messages);
     g_free(topic);
 }
 
 TrackedMessage *
 tracker_topic_add(Tracker *tracker, TrackedMessage message)
 {
-    TrackedMessage *copy = g_memdup2(&message, sizeof message);
     TrackedTopic *topic = message.topic;
+    TrackedMessage *copy = delta_array_add(topic->messages);
+    void *producer = GSIZE_TO_POINTER(message.producer);
 
+    *copy = message;
+    copy->place = (unsigned)topic->messages->len;
     copy->number = tracker->message_count++;
     copy->published = tracker->now;
-    copy->previous = g_hash_table_lookup(topic->latest, &copy->producer);
-    if (copy->previous != NULL) {
-        copy->previous->next = copy;
+    copy->previous =
+        GPOINTER_TO_UINT(g_hash_table_lookup(topic->latest, producer));
+    if (copy->previous != 0) {
+        tracker_message(topic, copy->previous)->next = copy->place;
     }
-    g_hash_table_insert(topic->latest, &copy->producer, copy);
-    g_hash_table_add(topic->by_number, copy);
-    g_ptr_array_add(topic->messages, copy);
+    g_hash_table_insert(topic->latest, producer, GUINT_TO_POINTER(copy->place));
     topic->top_priority = MAX(topic->top_priority, copy->priority);
     return copy;
 }
 
 TrackedMessage *
-tracker_topic_find(const TrackedTopic *topic, uint64_t producer,
-                   uint64_t sequence)
+tracker_topic_find(const Tracker *tracker, const TrackedTopic *topic,
+                   uint64_t producer, uint64_t sequence)
 {
-    return g_hash_table_lookup(
-        topic->by_number,
-        &(TrackedMessage){.producer = producer, .sequence = sequence});
+    TrackedMessage *message =
+        tracker_client_message(tracker, producer, sequence);
+
+    if (message != NULL && message->topic == topic &&
+        message->sequence == sequence) {
+        return message;
+    }
+    return tracker_message(topic,
+                           GPOINTER_TO_UINT(g_hash_table_lookup(
+                               topic->letters, &(Number){producer, sequence})));
 }
 
 TrackedMessage *
@@ -152,17 +172,24 @@ tracker_topic_doom(Tracker *tracker, TrackedMessage *message, const char *group)
         g_strdup_printf(TOPIC_DEAD "%s.%s", message->topic->name,
                         group[0] != '\0' ? group : "private");
     TrackedTopic *topic = tracker_topic(tracker, slice_text(name));
+    Number number = {message->producer, message->sequence};
+    TrackedMessage *letter =
+        tracker_topic_find(tracker, topic, number.producer, number.sequence);
 
     message->doomed = true;
     topic->size = message->topic->size;
     topic->unanswered++;
-    return tracker_topic_find(topic, message->producer, message->sequence)
-               ?: tracker_topic_add(
-                      tracker, (TrackedMessage){.producer = message->producer,
-                                                .sequence = message->sequence,
-                                                .hash = message->hash,
-                                                .topic = topic,
-                                                .client = message->client});
+    if (letter == NULL) {
+        letter = tracker_topic_add(
+            tracker, (TrackedMessage){.producer = message->producer,
+                                      .sequence = message->sequence,
+                                      .hash = message->hash,
+                                      .topic = topic,
+                                      .client = message->client});
+        g_hash_table_insert(topic->letters, g_memdup2(&number, sizeof number),
+                            GUINT_TO_POINTER(letter->place));
+    }
+    return letter;
 }
 
 bool

@@ -15,10 +15,9 @@ tell_group(const Tracker *tracker, const TrackedGroup *group,
     TrackedMark mark;
 
     for (;; offset++) {
-        mark =
-            offset - group->base < group->marks->len
-                ? g_array_index(group->marks, TrackedMark, offset - group->base)
-                : (TrackedMark){0};
+        mark = offset - group->base < group->marks->len
+                   ? *tracker_mark(group, offset)
+                   : (TrackedMark){0};
         if (!mark.acked) {
             break;
         }
@@ -53,7 +52,7 @@ tell_dead(const Tracker *tracker, const TrackedLink *link, CheckWaitEach each,
         const TrackedTopic *topic = ladder_item(node);
 
         for (unsigned i = 0; topic->dead && i < topic->messages->len; i++) {
-            const TrackedMessage *letter = topic->messages->pdata[i];
+            const TrackedMessage *letter = tracker_message(topic, i + 1);
             const TrackedMessage *older;
             char text[200] = "is removed without a dead letter: it was "
                              "rejected, or had its last delivery";

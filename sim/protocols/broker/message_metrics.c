@@ -67,7 +67,7 @@ find(const MeterProducer *producer, uint64_t sequence)
     uint64_t place = producer != NULL ? sequence - producer->first_sequence : 0;
 
     return producer != NULL && place < producer->messages->len
-               ? &g_array_index(producer->messages, MeterMessage, place)
+               ? delta_array_at(producer->messages, place)
                : NULL;
 }
 
@@ -129,13 +129,14 @@ on_published(Meter *meter, MeterClient *client, const uint64_t *values,
     MeterProducer *producer = ladder_find(meter->producers, values[0]);
 
     if (producer == NULL) {
-        MeterProducer fresh = {values[0], values[1],
-                               g_array_new(false, false, sizeof message),
-                               client, SIM_NEVER};
+        MeterProducer fresh = {
+            values[0], values[1],
+            delta_array_new(&meter->messages, sizeof message), client,
+            SIM_NEVER};
 
         producer = ladder_add(meter->producers, &fresh, sizeof fresh);
     }
-    g_array_append_val(producer->messages, message);
+    *(MeterMessage *)delta_array_add(producer->messages) = message;
     meter_waits_split(meter, message.topic);
     client->producer = producer;
     meter->last_published = MAX(meter->last_published, start);
@@ -319,6 +320,7 @@ on_probe(Meter *meter, NodeId id, const Effect *probe)
 {
     const uint64_t *values = probe->probe.values;
 
+    delta_array_rest(&meter->messages);
     switch (probe->probe.id) {
     case PROBE_MESSAGE_PUBLISHED:
         on_published(meter, meter_client(meter, id), values,
@@ -477,9 +479,7 @@ destroy(void *family)
         g_hash_table_unref(((MeterClient *)ladder_item(node))->groups);
         g_array_unref(((MeterClient *)ladder_item(node))->skips);
     }
-    LADDER_EACH (node, meter->producers) {
-        g_array_unref(((MeterProducer *)ladder_item(node))->messages);
-    }
+    delta_array_free_all(&meter->messages);
     for (unsigned i = 0; i < meter->split->len; i++) {
         g_free(((MeterTopic *)meter->split->pdata[i])->waits);
     }

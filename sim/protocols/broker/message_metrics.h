@@ -9,6 +9,7 @@
 #include "sim/metrics/charts/backdrop.h"
 #include "sim/checks/checks.h"
 #include "sim/metrics/outage.h"
+#include "sim/util/delta_array.h"
 #include "sim/util/histogram.h"
 #include "sim/util/wait_trend.h"
 
@@ -58,7 +59,7 @@ typedef struct MeterMessage {
 /* One process of a client that publishes. */
 typedef struct MeterProducer {
     uint64_t id, first_sequence;
-    GArray *messages; /* MeterMessage */
+    DeltaArray *messages; /* MeterMessage */
     struct MeterClient *client;
     SimTime ended; /* or SIM_NEVER */
 } MeterProducer;
@@ -140,6 +141,7 @@ typedef struct Meter {
     uint64_t steady[METER_WAYS]; /* messages after the start; set by finish() */
     GTree *clients;              /* a ladder of MeterClient */
     GTree *producers;            /* a ladder of MeterProducer */
+    DeltaArrays messages;        /* of all producers */
     GTree *groups;               /* MeterGroup, by topic and name */
     GTree *topics;               /* MeterTopic, by name */
     GTree *patterns;             /* of all settings for topics so far */

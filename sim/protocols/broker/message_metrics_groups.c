@@ -177,14 +177,15 @@ meter_groups_lose_durable(Meter *meter)
              gone = meter->counts[METER_MISSED] + meter->counts[METER_DEAD];
 
     LADDER_EACH (at, meter->producers) {
-        const GArray *all = ((MeterProducer *)ladder_item(at))->messages;
+        DeltaArray *all = ((MeterProducer *)ladder_item(at))->messages;
 
         for (unsigned i = 0; i < all->len; i++) {
-            const MeterMessage *one = &g_array_index(all, MeterMessage, i);
+            const MeterMessage *one = delta_array_at(all, i);
 
             if (one->kept && !one->taken && one->tenure < meter->tenure) {
                 one->topic->losing++;
             }
+            delta_array_rest(&meter->messages);
         }
     }
     LADDER_EACH (at, meter->topics) {

@@ -193,8 +193,7 @@ meter_waits_finish(Meter *meter)
         const MeterProducer *producer = ladder_item(node);
 
         for (unsigned i = 0; i < producer->messages->len; i++) {
-            const MeterMessage *message =
-                &g_array_index(producer->messages, MeterMessage, i);
+            const MeterMessage *message = delta_array_at(producer->messages, i);
 
             if (message->published >= meter->startup->end) {
                 meter->steady[METER_CONFIRM] += message->confirmed;
@@ -203,6 +202,7 @@ meter_waits_finish(Meter *meter)
             if (!message->failed) {
                 add_open(meter, producer, message);
             }
+            delta_array_rest(&meter->messages);
         }
     }
 }

@@ -205,3 +205,23 @@ consumer, config: {offset: 3}|from: offset
 consumer, config: {acks: none, nack: 1%}|acks: none
 consumer, rate: 5/s|has no rate
 EOF
+
+# Old messages are compressed, and the checks still know them.
+long=$srcdir/tests/bench/retention.yaml
+expect 0 "$seedbed" run "$long" --no-out --set duration=6s \
+    --set 'faults.timed=[{at: 3 s, kind: crash, nodes: n1, for: 100 ms}]'
+expect 1 "$seedbed" run "$long" --no-out --set duration=6s --beyond-budget \
+    --set nodes.config.log_segment_size=64MiB \
+    --set 'faults.timed=[{at: 100 ms, kind: disk-lost-sync, nodes: n1, for: 4 s},
+        {at: 4 s, kind: crash, nodes: n1, for: 100 ms}]'
+says 'offset-unique at .*topic orders, offset [0-9]+ .message [0-9]+ of client 2'
+# A further 200,000 messages take less than 90 bytes each. The sanitizers keep
+# freed memory.
+if [ -x /usr/bin/time ] && ! grep -q __asan_init "$seedbed"; then
+    for seconds in 10 30; do
+        expect 0 /usr/bin/time -f %M -o "$folder/kib.$seconds" \
+            "$seedbed" run "$long" --no-out --set duration=${seconds}s
+    done
+    bytes=$((($(cat "$folder/kib.30") - $(cat "$folder/kib.10")) * 1024 / 200000))
+    [ $bytes -lt 90 ] || fail "a message takes $bytes bytes"
+fi
