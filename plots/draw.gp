@@ -12,7 +12,9 @@ seconds = word(ARG5, 1) + 0.0
 failed = word(ARG5, 2) + 0.0
 began = word(ARG5, 3) + 0.0
 nodes = int(word(ARG6, 1))
-named = words(ARG6) > 1 # NODES is "5 named" if the folder has groups.csv
+named = word(ARG6, 2) eq "named" # NODES is "5 named" if the folder has groups.csv
+# In a large run, NODES ends with the nodes that get a row: "256 : 1 2 40".
+shown = strstrt(ARG6, ":") > 0 ? ARG6[strstrt(ARG6, ":") + 1:*] . " " : ""
 faults = int(ARG7)
 operations = int(ARG8)
 interval = ARG9 + 0.0 # seconds between two rows of metrics.csv

@@ -10,6 +10,7 @@ libsim_a_SOURCES += %D%/report_diagram_arrows.c %D%/report_diagram_private.h
 libsim_a_SOURCES += %D%/report_event.c %D%/report_event.h
 libsim_a_SOURCES += %D%/report_log.c %D%/report_log.h
 libsim_a_SOURCES += %D%/report_log_compare.c %D%/report_log_compare.h
+libsim_a_SOURCES += %D%/report_others.c %D%/report_others.h
 libsim_a_SOURCES += %D%/report_steps.c %D%/report_steps.h
 libsim_a_SOURCES += %D%/report_story.c %D%/report_story.h
 libsim_a_SOURCES += %D%/report_tables.c %D%/report_tables.h

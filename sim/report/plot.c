@@ -12,11 +12,13 @@
 #include "sim/report/gnuplot.h"
 #include "sim/report/plot_chart.h"
 #include "sim/report/plot_latency.h"
-#include "sim/report/report_data.h"
+#include "sim/report/report_others.h"
 #include "sim/util/json_text.h"
 
 #define METRICS_COLUMNS                                                        \
     "at_ns,ok,fail,info,latency_p50_ns,latency_p99_ns,sent,delivered,"
+
+#define OTHERS_FILE "roles.others.partial" /* for plots/roles.gp */
 
 static const char *const pictures[] = {"roles", "latency", "rate"};
 static const char *const formats[] = {"svg", "png"};
@@ -120,6 +122,39 @@ draw_chart(const char *folder, const Contents *contents, unsigned first,
     return good;
 }
 
+/* Writes the shares of the nodes without a row to @path, and appends those with
+ * a row to @nodes. */
+static bool
+write_others(const char *folder, const char *path, GString *nodes,
+             GError **error)
+{
+    g_autoptr(ReportData) data = report_data_load(folder, error);
+    g_autoptr(GString) text = g_string_new(NULL);
+    g_autoptr(GArray) shares = NULL;
+    g_autofree bool *shown = NULL;
+
+    if (data == NULL || data->node_count <= REPORT_OTHERS_ABOVE) {
+        return data != NULL;
+    }
+    shown = g_new0(bool, data->node_count + 1);
+    shares = report_others(data, shown);
+    g_string_append(nodes, " :");
+    for (NodeId id = 1; id <= data->node_count; id++) {
+        if (shown[id]) {
+            g_string_append_printf(nodes, " %u", id);
+        }
+    }
+    g_string_append(text, "0,0,0,0,0\n"); /* gnuplot refuses an empty file */
+    for (unsigned i = 0; i < shares->len; i++) {
+        const ReportShare *share = &g_array_index(shares, ReportShare, i);
+
+        g_string_append_printf(text, "%u,%" PRIu64 ",%" PRIu64 ",%u,%u\n",
+                               share->role, share->start, share->end,
+                               share->low, share->high);
+    }
+    return g_file_set_contents(path, text->str, (gssize)text->len, error);
+}
+
 static bool
 draw(const char *folder, const char *picture, const char *format,
      const Contents *contents, GError **error)
@@ -131,20 +166,27 @@ draw(const char *folder, const char *picture, const char *format,
     g_autofree char *times = g_strdup_printf(
         "%s %s %s", end, passed ? "-1" : failed, passed ? "-1" : began);
     g_autofree char *groups = g_build_filename(folder, "groups.csv", NULL);
-    g_autofree char *nodes = g_strdup_printf(
-        "%u%s", contents->nodes,
-        g_file_test(groups, G_FILE_TEST_EXISTS) ? " named" : "");
+    g_autoptr(GString) nodes = g_string_new(NULL);
     g_autofree char *faults = g_strdup_printf("%u", contents->faults);
     g_autofree char *operations = g_strdup_printf("%u", contents->operations);
     g_autofree char *interval = seconds_text(contents->interval_ns);
-    const char *const arguments[] = {contents->title, times,    nodes, faults,
-                                     operations,      interval, NULL};
-    g_autofree char *lines = g_build_filename(folder, PLOT_LATENCY_FILE, NULL);
-    bool good = strcmp(picture, "latency") != 0 ||
-                plot_latency_write(folder, contents->times.end, error);
+    bool roles = strcmp(picture, "roles") == 0, good = true;
+    g_autofree char *lines =
+        g_build_filename(folder, roles ? OTHERS_FILE : PLOT_LATENCY_FILE, NULL);
 
-    good = good &&
-           gnuplot_draw(folder, "draw.gp", picture, format, arguments, error);
+    g_string_printf(nodes, "%u%s", contents->nodes,
+                    g_file_test(groups, G_FILE_TEST_EXISTS) ? " named" : "");
+    if (roles && contents->nodes > REPORT_OTHERS_ABOVE) {
+        good = write_others(folder, lines, nodes, error);
+    } else if (strcmp(picture, "latency") == 0) {
+        good = plot_latency_write(folder, contents->times.end, error);
+    }
+    good =
+        good &&
+        gnuplot_draw(folder, "draw.gp", picture, format,
+                     (const char *const[]){contents->title, times, nodes->str,
+                                           faults, operations, interval, NULL},
+                     error);
     (void)remove(lines);
     return good;
 }

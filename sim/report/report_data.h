@@ -19,9 +19,10 @@ typedef struct ReportRole {
     const char *rest; /* "waiting" or "done" in place of "down"; or NULL */
 } ReportRole;
 
-#define REPORT_ROLE_DOWN  4u
-#define REPORT_ROLE_UP    5u
-#define REPORT_ROLE_COUNT 7u
+#define REPORT_ROLE_LEADER 3u
+#define REPORT_ROLE_DOWN   4u
+#define REPORT_ROLE_UP     5u
+#define REPORT_ROLE_COUNT  7u
 
 /* A row of faults.csv. */
 typedef struct ReportFault {

@@ -7,6 +7,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/report/report_others.h"
 #include "sim/report/report_tests.h"
 #include "sim/scenario/nemesis.h"
 #include "sim/util/html.h"
@@ -23,13 +24,12 @@
 #define LETTER       6.1 /* the average width of a letter */
 #define TICKS_MAX    9u
 #define CROWD        4000u /* with more bands, the shortest are left out */
-#define NODES_MAX    30u   /* with more nodes, equal ones share a row */
 #define TEST_LANES                                                             \
     6u /* further tests that overlap are drawn on top of others */
 
 /* Nodes with the same roles at the same times. */
 typedef struct Row {
-    NodeId first;
+    NodeId first; /* 0: the row has `shares` */
     unsigned count;
 } Row;
 
@@ -41,6 +41,7 @@ typedef struct Timeline {
     unsigned *lane_of;    /* by fault */
     GArray *rows;         /* Row */
     unsigned *row_of;     /* by node */
+    GArray *shares;       /* ReportShare, in the last row; or NULL */
     unsigned left, width; /* of the bars */
     unsigned fault_height, node_height, nodes_top, axis_top;
 } Timeline;
@@ -51,6 +52,7 @@ static bool continues(const GArray *faults, unsigned before,
                       const ReportFault *fault);
 static void draw_faults(const Timeline *timeline);
 static void draw_nodes(const Timeline *timeline);
+static void draw_shares(const Timeline *timeline);
 static void draw_hits(const Timeline *timeline);
 static unsigned draw_tests(Timeline timeline, GString *out);
 static void draw_axis(const Timeline *timeline);
@@ -89,9 +91,9 @@ report_timeline(GString *out, const ReportData *data)
                                   LANE_LEAST, FAULT_HEIGHT);
     timeline.nodes_top = 22 + timeline.fault_lanes * timeline.fault_height +
                          (timeline.fault_lanes > 0 ? 8 : 0);
-    timeline.node_height = timeline.rows->len > NODES_MAX ? 11
-                           : timeline.rows->len > 12      ? 17
-                                                          : 26;
+    timeline.node_height = timeline.rows->len > REPORT_OTHERS_ABOVE ? 11
+                           : timeline.rows->len > 12                ? 17
+                                                                    : 26;
     timeline.axis_top =
         timeline.nodes_top + timeline.rows->len * timeline.node_height + 4;
     timeline.axis_top += draw_tests(timeline, tests);
@@ -107,6 +109,7 @@ report_timeline(GString *out, const ReportData *data)
         timeline.axis_top);
     draw_faults(&timeline);
     draw_nodes(&timeline);
+    draw_shares(&timeline);
     draw_hits(&timeline);
     g_string_append(out, tests->str);
     draw_axis(&timeline);
@@ -116,6 +119,25 @@ report_timeline(GString *out, const ReportData *data)
     g_free(timeline.lane_of);
     g_free(timeline.row_of);
     g_array_unref(timeline.rows);
+    g_clear_pointer(&timeline.shares, g_array_unref);
+}
+
+/* Replaces the rows by those of a few nodes, and one for all others. */
+static void
+choose_nodes(Timeline *timeline)
+{
+    const ReportData *data = timeline->data;
+    g_autofree bool *shown = g_new0(bool, data->node_count + 1);
+    const Row others = {0, data->node_count - REPORT_OTHERS_SHOWN};
+
+    timeline->shares = report_others(data, shown);
+    g_array_set_size(timeline->rows, 0);
+    for (NodeId node = 1; node <= data->node_count; node++) {
+        timeline->row_of[node] =
+            shown[node] ? timeline->rows->len : REPORT_OTHERS_SHOWN;
+        g_array_append_vals(timeline->rows, &((Row){node, 1}), shown[node]);
+    }
+    g_array_append_val(timeline->rows, others);
 }
 
 /* In a large cluster, nodes that did the same all the time share a row. */
@@ -149,7 +171,7 @@ pack_nodes(Timeline *timeline)
         char *text = g_string_free(g_steal_pointer(&bands[node]), FALSE);
         unsigned row = GPOINTER_TO_UINT(g_hash_table_lookup(known, text));
 
-        if (row == 0 || data->node_count <= NODES_MAX) {
+        if (row == 0 || data->node_count <= REPORT_OTHERS_ABOVE) {
             const Row fresh = {node, 0};
 
             g_array_append_val(timeline->rows, fresh);
@@ -161,6 +183,9 @@ pack_nodes(Timeline *timeline)
     }
     g_string_free(bands[0], TRUE);
     g_free(bands);
+    if (timeline->rows->len > REPORT_OTHERS_ABOVE && !data->has_commands) {
+        choose_nodes(timeline);
+    }
 }
 
 /* Puts each fault into the first lane without an overlap. The rest that
@@ -262,10 +287,12 @@ draw_nodes(const Timeline *timeline)
                                y + (double)timeline->node_height / 2 + 2);
         if (data->has_commands) {
             html_text(out, data->names[row->first]);
+        } else if (row->first == 0) {
+            g_string_append(out, "others");
         } else {
             g_string_append_printf(out, "n%u", row->first);
         }
-        if (row->count > 1) {
+        if (row->count > 1 && row->first != 0) {
             g_string_append_printf(out, " +%u", row->count - 1);
         }
         g_string_append(out, "</text>\n");
@@ -326,6 +353,31 @@ draw_nodes(const Timeline *timeline)
     }
 }
 
+static void
+draw_shares(const Timeline *timeline)
+{
+    double height = timeline->node_height - 4;
+    double bottom = timeline->nodes_top +
+                    REPORT_OTHERS_SHOWN * timeline->node_height + height;
+
+    for (unsigned i = 0; timeline->shares != NULL && i < timeline->shares->len;
+         i++) {
+        const ReportShare *one =
+            &g_array_index(timeline->shares, ReportShare, i);
+        char class[16];
+
+        g_snprintf(class, sizeof(class), "r%u", one->role);
+        g_string_append_printf(timeline->out,
+                               "<g><title>of %u other nodes: %s</title>",
+                               timeline->data->node_count - REPORT_OTHERS_SHOWN,
+                               report_role_name(one->role));
+        put_bar(timeline, class, one->start, one->end,
+                bottom - height * one->high / 100,
+                height * (one->high - one->low) / 100);
+        g_string_append(timeline->out, "</g>\n");
+    }
+}
+
 /* Covers the roles of nodes that are paused or cut off. */
 static void
 draw_hits(const Timeline *timeline)
@@ -339,6 +391,10 @@ draw_hits(const Timeline *timeline)
         double y = timeline->nodes_top +
                    (double)timeline->row_of[hit->node] * timeline->node_height;
 
+        if (timeline->shares != NULL &&
+            timeline->row_of[hit->node] == REPORT_OTHERS_SHOWN) {
+            continue;
+        }
         g_string_append(timeline->out, "<g><title>");
         html_printf(timeline->out, "%s %s, %.3f s to %.3f s",
                     timeline->data->names[hit->node], state,

@@ -48,6 +48,8 @@ plot_made_up(const char *folder, unsigned seconds, GError **error)
     g_autofree char *path = g_build_filename(folder, "run.json", NULL);
     g_autofree char *run =
         g_strdup_printf("{\"scenario\": \"made-up_run\", \"seed\": \"7\", "
+                        "\"verdict\": \"pass\", \"digest\": \"\", "
+                        "\"build\": \"\", \"replay\": \"\", "
                         "\"virtual_ns\": %u000000000}\n",
                         seconds);
     g_autoptr(GPtrArray) files = g_ptr_array_new_with_free_func(g_free);

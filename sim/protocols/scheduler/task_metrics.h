@@ -68,6 +68,7 @@ typedef struct CensusChart {
     Bars attempts; /* the lane is the node */
     bool thick;    /* an attempt has several CPUs */
     GArray *marks;
+    GPtrArray *busy; /* in a large cluster: a Curve of CPUs by node, or NULL */
     Curve use[CENSUS_RESOURCES], queue, waits;
 } CensusChart;
 

@@ -8,7 +8,8 @@
 
 #define BARS_MAX  3000u
 #define MARKS_MAX 100u
-#define LANES_MAX 24u
+#define LANES_MAX 16u /* of more nodes, only LANES_FEW get a lane */
+#define LANES_FEW 6u
 #define LINES_MAX 48u /* of all lanes; one lane has at most half of them */
 
 typedef struct Mark {
@@ -100,6 +101,13 @@ census_chart_attempt(Census *census, const CensusTask *task, NodeId node,
     bar.notable = bar.look == CHART_SEVERE;
     census->chart->thick |= bar.size > 1;
     bars_add(&census->chart->attempts, bar);
+    if (checks_node_count(census->checks) > LANES_MAX) {
+        GPtrArray *busy = census->chart->busy;
+
+        g_ptr_array_set_size(busy, (int)MAX(busy->len, node + 1));
+        busy->pdata[node] = busy->pdata[node] ?: g_new0(Curve, 1);
+        curve_add(busy->pdata[node], bar.start, bar.end, task->spec->cpus, 0);
+    }
 }
 
 static void
@@ -134,27 +142,78 @@ works(const CensusNode *node)
     return node->offered_max > 0 || node->attempts > 0;
 }
 
+/* Nodes with a mark come first, and then those with the most attempts. */
+static void
+choose_nodes(const Census *census, bool *shown)
+{
+    unsigned count = checks_node_count(census->checks);
+    g_autofree uint64_t *scores = g_new0(uint64_t, count + 1);
+
+    for (unsigned i = 0; i < census->chart->marks->len; i++) {
+        NodeId id = g_array_index(census->chart->marks, Mark, i).node;
+
+        scores[id <= count ? id : 0] = INT64_MAX;
+    }
+    for (NodeId id = 1; id <= count; id++) {
+        scores[id] = works(&census->nodes[id])
+                         ? scores[id] + census->nodes[id].attempts + 1
+                         : 0;
+    }
+    for (unsigned i = 0; i < LANES_FEW; i++) {
+        NodeId best = 1;
+
+        for (NodeId id = 2; id <= count; id++) {
+            best = scores[id] > scores[best] ? id : best;
+        }
+        shown[best] = true;
+        scores[best] = 0;
+    }
+}
+
+static void
+draw_others(const Census *census, Charts *charts, const bool *shown,
+            unsigned count)
+{
+    const GPtrArray *busy = census->chart->busy;
+    g_autofree Curve *sum = g_new0(Curve, 1);
+    uint64_t attempts = 0, completed = 0;
+    unsigned used = 0;
+
+    for (NodeId id = 1; id < busy->len; id++) {
+        if (!shown[id] && busy->pdata[id] != NULL) {
+            curve_merge(sum, busy->pdata[id], census->now);
+            attempts += census->nodes[id].attempts;
+            completed += census->nodes[id].completed;
+            used++;
+        }
+    }
+    charts_printf(charts, CHART_GROUP,
+                  "The other %u nodes: %" PRIu64
+                  " attempts on %u of them, %" PRIu64 " completed",
+                  count, attempts, used, completed);
+    curve_add(sum, 0, census->now, 0, 1);
+    curve_draw(sum, charts, "busy CPUs", CURVE_MEAN, 1, census->now);
+}
+
 static void
 draw_nodes(const Census *census, Charts *charts)
 {
-    unsigned count = checks_node_count(census->checks), workers = 0;
-    const CensusNode *nodes = census->nodes;
+    unsigned count = checks_node_count(census->checks), workers = 0, lanes;
+    g_autofree bool *shown = g_new0(bool, count + 1);
 
     for (NodeId id = 1; id <= count; id++) {
-        workers += works(&nodes[id]);
+        workers += works(&census->nodes[id]);
+    }
+    lanes = workers > LANES_MAX ? LANES_FEW : workers;
+    if (lanes < workers) {
+        choose_nodes(census, shown);
     }
     charts_printf(
         charts, CHART_GROUP,
         "Tasks on their nodes: a bar for each attempt, as thick as its CPUs");
     charts_add(charts, (ChartRow){.look = CHART_LEGEND});
     for (NodeId id = 1; id <= count; id++) {
-        unsigned ahead = 0;
-
-        for (NodeId other = 1; other <= count; other++) {
-            ahead += works(&nodes[other]) &&
-                     nodes[other].attempts + (other < id) > nodes[id].attempts;
-        }
-        if (works(&nodes[id]) && ahead < LANES_MAX) {
+        if (lanes < workers ? shown[id] : works(&census->nodes[id])) {
             draw_node(census, charts, id,
                       LINES_MAX / CLAMP(workers, 2, LANES_MAX));
         }
@@ -165,14 +224,12 @@ draw_nodes(const Census *census, Charts *charts)
                       "A stack of bars has gaps, so it may be higher than the "
                       "CPUs of its node.");
     }
-    if (workers > LANES_MAX) {
-        charts_printf(charts, CHART_NOTE,
-                      "Of %u nodes, the %u with the most attempts are shown.",
-                      workers, LANES_MAX);
-    }
     if (census->chart->marks->len == MARKS_MAX) {
         charts_printf(charts, CHART_NOTE, "Only the first %u marks are shown.",
                       MARKS_MAX);
+    }
+    if (lanes < workers) {
+        draw_others(census, charts, shown, workers - lanes);
     }
 }
 
@@ -249,6 +306,7 @@ census_chart_new(void)
     backdrop_init(&chart->backdrop);
     bars_init(&chart->attempts, BARS_MAX);
     chart->marks = g_array_new(FALSE, FALSE, sizeof(Mark));
+    chart->busy = g_ptr_array_new_with_free_func(g_free);
     return chart;
 }
 
@@ -258,5 +316,6 @@ census_chart_free(CensusChart *chart)
     backdrop_clear(&chart->backdrop);
     bars_clear(&chart->attempts);
     g_array_unref(chart->marks);
+    g_ptr_array_unref(chart->busy);
     g_free(chart);
 }

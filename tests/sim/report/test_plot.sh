@@ -60,7 +60,7 @@ for colour in '0,114,178' '213,94,0' '230,159,0'; do
     tr -d ' ' <"$folder/plain/rate.svg" | grep -q "stroke='rgb($colour)'" ||
         fail "rate.svg has no line of the colour $colour"
 done
-grep -q '>n50<\|n50' "$folder/many/roles.svg" || fail "many: no n50"
+grep -q '42 others' "$folder/many/roles.svg" || fail "many: no row for the others"
 
 # Patterns over a log may give no term.
 sed -i -E '2,$s/^([0-9]+,[0-9]+),[0-9]+/\1,0/' "$folder/again/roles.csv"

@@ -67,3 +67,33 @@ enable_tools
 expect 0 "$seedbed" plot "$folder/sweep"
 expect 0 cat "$folder/sweep/cdf-steady_makespan_ns.svg"
 says 'runs?; [0-9]+ more failed and stopped early'
+
+# A large cluster has lanes for the nodes that matter, and sums up the others.
+cat >"$folder/large.yaml" <<'END'
+duration: 10 s
+nodes:
+  count: 36
+  program: cluster
+  config: {founders: "3", approval: auto, role-n4-n36: worker, cpus: "1", member_heartbeat: 1 s, offline_after: 3 s}
+clients: [{program: cluster-tasks, start: 2 s, rate: 40/s}]
+faults: {timed: [{at: 5 s, kind: kill, nodes: n33}]}
+END
+expect 0 "$seedbed" run "$folder/large.yaml" --out "$run"
+expect 0 cat "$run/charts.csv"
+says '^lane,.*"n33"'
+says '^lane,.*"n33: 1 CPU"'
+says 'The other 30 nodes: [1-9][0-9]+ attempts on 30 of them'
+[ "$(grep -c '^lane,.*"n[0-9]*: 1 CPU"' "$run/charts.csv")" -eq 6 ] || fail "not 6 lanes of tasks"
+for lane in worker 'busy CPUs'; do
+    most=$(awk -F '[,"]' -v name="$lane" '$1 == "lane" { mine = $8 == name }
+        mine && $1 == "level" && $8 + 0 > most { most = $8 + 0 } END { print most }' "$run/charts.csv")
+    [ "$most" -eq 30 ] || fail "$lane: $most of the other 30 nodes"
+done
+expect 0 "$seedbed" plot "$run"
+expect 0 "$seedbed" report "$run"
+for file in roles.svg report.html; do
+    expect 0 cat "$run/$file"
+    says '>n33<'
+    says '28 other'
+    says_not '>n30</t(ext|span)>'
+done

@@ -3,7 +3,10 @@
  * moment in words. */
 #include "sim/protocols/membership/cluster/member_checks.h"
 
-#define LANES_MAX 40u
+#include "sim/metrics/charts/curve.h"
+
+#define LANES_MAX 16u /* of more nodes, only LANES_FEW get a lane */
+#define LANES_FEW 6u
 #define SPANS_MAX 100u /* in a lane */
 #define OUTSIDE   "not a member"
 
@@ -94,13 +97,13 @@ audit_chart_note(Audit *audit, NodeId id)
 static bool
 has_lane(const Audit *audit, NodeId id)
 {
-    unsigned ahead = 0;
+    unsigned count = checks_node_count(audit->checks), ahead = 0;
 
-    for (NodeId other = 1; other <= checks_node_count(audit->checks); other++) {
+    for (NodeId other = 1; other <= count; other++) {
         ahead +=
             count_steps(audit, other) + (other < id) > count_steps(audit, id);
     }
-    return ahead < LANES_MAX;
+    return count <= LANES_MAX || ahead < LANES_FEW;
 }
 
 static void
@@ -119,6 +122,38 @@ draw_lane(const Audit *audit, NodeId id, Charts *charts, SimTime end)
                                   .end = i + 1 < count ? step[1].at : end,
                                   .meaning = states[step->state].meaning,
                                   .text = states[step->state].name});
+        }
+    }
+}
+
+/* Counts the nodes without a lane, for each state that one of them had. */
+static void
+draw_others(const Audit *audit, Charts *charts, SimTime end)
+{
+    unsigned count = checks_node_count(audit->checks);
+    g_autofree Curve *curves = g_new0(Curve, UNKNOWN + 1);
+    bool occurs[UNKNOWN + 1] = {0};
+
+    for (NodeId id = 1; id <= count; id++) {
+        unsigned steps = has_lane(audit, id) ? 0 : count_steps(audit, id);
+
+        for (unsigned i = 0; i < MIN(steps, SPANS_MAX); i++) {
+            const Step *step = &g_array_index(audit->nodes[id].past, Step, i);
+
+            curve_add(&curves[step->state], step->at,
+                      i + 1 < steps ? step[1].at : end, 1, 0);
+            occurs[step->state] = true;
+        }
+    }
+    charts_printf(charts, CHART_NOTE,
+                  "The %u nodes with the most changes have a lane. The other "
+                  "%u are counted by state.",
+                  LANES_FEW, count - LANES_FEW);
+    for (State state = VOTER; state < UNKNOWN; state++) {
+        if (occurs[state]) {
+            curve_add(&curves[state], 0, end, 0, 1);
+            curve_draw(&curves[state], charts, states[state].name, CURVE_MEAN,
+                       1, end);
         }
     }
 }
@@ -145,9 +180,7 @@ audit_chart_draw(const Audit *audit, Charts *charts, SimTime end)
         }
     }
     if (count > LANES_MAX) {
-        charts_printf(charts, CHART_NOTE,
-                      "Of %u nodes, the %u with the most changes are shown.",
-                      count, LANES_MAX);
+        draw_others(audit, charts, end);
     }
     if (cut) {
         charts_printf(charts, CHART_NOTE, "A lane ends after %u changes.",
