@@ -40,6 +40,12 @@ benches += %D%/bench_gateway
 %C%_bench_gateway_CFLAGS = $(BENCH_CFLAGS)
 %C%_bench_gateway_LDADD = $(LIBS_CLIENT)
 
+benches += %D%/bench_growth
+%C%_bench_growth_SOURCES = %D%/growth.c $(bench_common) $(bench_launch)
+%C%_bench_growth_CFLAGS = $(BENCH_CFLAGS)
+%C%_bench_growth_LDADD = $(LIBS_SIM)
+EXTRA_DIST += %D%/retention.yaml
+
 benches += %D%/bench_handoff
 %C%_bench_handoff_SOURCES = %D%/handoff.c $(bench_common)
 %C%_bench_handoff_CFLAGS = $(BENCH_CFLAGS)
@@ -97,7 +103,6 @@ benches += %D%/bench_scale
 %C%_bench_scale_SOURCES = %D%/scale.c $(bench_common) $(bench_launch)
 %C%_bench_scale_CFLAGS = $(BENCH_CFLAGS)
 %C%_bench_scale_LDADD = $(LIBS_SIM)
-EXTRA_DIST += %D%/retention.yaml
 
 benches += %D%/bench_tries
 %C%_bench_tries_SOURCES = %D%/tries.c $(bench_common)
