@@ -218,9 +218,14 @@ begin(ClientLoop *loop, unsigned number, Effects *fx)
     process->doubtful = false;
     process->operation = call.operation;
     process->deadline = loop->now + loop->timeout;
+    process->stale_at = loop->now + loop->timeout / 2;
     process->id = call.id;
     process->name = process_name(loop, number);
-    client_loop_send(loop, &call);
+    if (call.request.size > 0 || loop->protocol->datagrams) {
+        client_loop_send(loop, &call);
+    } else {
+        set_wake(loop, number, process->deadline);
+    }
     state_call(process->name, &call, fx);
 }
 
@@ -236,6 +241,7 @@ client_loop_begin(ClientLoop *loop, ClientCall *call, uint64_t name,
     process->doubtful = false;
     process->operation = call->operation & CLIENT_OPERATION_MAX;
     process->deadline = deadline;
+    process->stale_at = loop->now / 2 + deadline / 2;
     process->id = call->id = ++loop->calls << PROCESS_BITS | number;
     process->name = name;
     process->owner = owner;
@@ -271,6 +277,29 @@ client_loop_send_waiting(ClientLoop *loop, const ClientCall *call,
         process->waits_until = until;
         client_loop_send(loop, call);
     }
+}
+
+bool
+client_loop_is_under_way(const ClientLoop *loop, uint64_t id)
+{
+    unsigned number = (unsigned)(id % PROCESSES_MAX);
+
+    return number < loop->processes->len &&
+           process_at(loop, number)->id == id &&
+           process_at(loop, number)->state != PROCESS_IDLE;
+}
+
+void
+client_loop_continue(ClientLoop *loop, const ClientCall *call)
+{
+    Process *process = process_at(loop, (unsigned)(call->id % PROCESSES_MAX));
+
+    g_assert(client_loop_is_under_way(loop, call->id));
+    loop->sent -= process->state == PROCESS_SENT;
+    slice_drop(&process->request);
+    process->state = PROCESS_HELD;
+    process->doubtful = false;
+    client_loop_send(loop, call);
 }
 
 void
@@ -339,18 +368,56 @@ wait_to_send(ClientLoop *loop, unsigned number)
     }
 }
 
+/* Orders the waiting calls: the oldest goes first, unless half of its time is
+ * over. Such calls would mostly be answered too late, so they go last, and the
+ * newest of them first. */
+static int
+compare_waiting(gconstpointer one, gconstpointer other, gpointer data)
+{
+    const ClientLoop *loop = data;
+    const Process *left = process_at(loop, *(const unsigned *)one);
+    const Process *right = process_at(loop, *(const unsigned *)other);
+    bool stale = left->stale_at <= loop->now;
+    int order = (left->id > right->id) - (left->id < right->id);
+
+    if (stale != (right->stale_at <= loop->now)) {
+        return stale ? 1 : -1;
+    }
+    return stale ? -order : order;
+}
+
+/* Returns how many requests may leave now. Each answer of a busy node allows
+ * two, and the quota doubles until the node refuses again. */
+static unsigned
+take_quota(ClientLoop *loop)
+{
+    unsigned most = loop->quota + loop->credit;
+
+    loop->credit = 0;
+    if (loop->quota == 0 || most >= loop->waiting->len) {
+        loop->quota = 0;
+        return loop->waiting->len;
+    }
+    g_array_sort_with_data(loop->waiting, compare_waiting, loop);
+    loop->quota *= 2;
+    loop->send_at = loop->now + BACKOFF;
+    return most;
+}
+
 /* Requests of one step leave together if they go into a stream: each delivery
  * costs the simulator time. */
 static void
 send_requests(ClientLoop *loop, Effects *fx)
 {
+    unsigned most, done = 0;
     size_t size = 0;
 
     if (!loop->connected || loop->leaving || loop->now < loop->send_at) {
         return;
     }
-    for (unsigned i = 0; i < loop->waiting->len; i++) {
-        unsigned number = g_array_index(loop->waiting, unsigned, i);
+    most = take_quota(loop);
+    while (done < loop->waiting->len && most > 0) {
+        unsigned number = g_array_index(loop->waiting, unsigned, done++);
         Process *process = process_at(loop, number);
 
         process->queued = false;
@@ -364,6 +431,7 @@ send_requests(ClientLoop *loop, Effects *fx)
                      MIN(process->deadline, process->sent_at + loop->patience));
         }
         loop->sent++;
+        most--;
         g_array_append_val(loop->parts, process->request);
         size += process->request.size;
         if (loop->protocol->datagrams || size >= SEND_BYTES) {
@@ -371,7 +439,9 @@ send_requests(ClientLoop *loop, Effects *fx)
             size = 0;
         }
     }
-    g_array_set_size(loop->waiting, 0);
+    if (done > 0) {
+        g_array_remove_range(loop->waiting, 0, done);
+    }
     send_parts(loop, fx);
 }
 
@@ -401,6 +471,7 @@ client_loop_end(ClientLoop *loop, uint64_t id, ClientOutcome outcome,
         process->doubtful && !process->exact) {
         outcome = CLIENT_INFO;
     }
+    loop->credit += loop->quota > 0 ? 2 : 0;
     finish(loop, (unsigned)number, outcome, value, fx);
 }
 
@@ -415,7 +486,10 @@ client_loop_retry(ClientLoop *loop, uint64_t id, NodeId node)
     loop->sent--;
     wait_to_send(loop, (unsigned)number);
     if (node == loop->search.server || loop->lane.node != 0) {
-        loop->send_at = loop->now + BACKOFF;
+        if (loop->send_at <= loop->now) {
+            loop->send_at = loop->now + BACKOFF;
+        }
+        loop->quota = 1;
         loop->busy_until = loop->now + loop->timeout;
         reset_patience(loop);
     } else {
@@ -565,6 +639,8 @@ leave(ClientLoop *loop, NodeId next, Effects *fx)
     }
     loop->opening = loop->connected = loop->leaving = loop->broken = false;
     loop->send_at = 0;
+    /* The next node is probably just as busy. */
+    loop->quota = loop->now < loop->busy_until;
     for (unsigned i = 0; loop->sent > 0 && i < loop->processes->len; i++) {
         Process *process = process_at(loop, i);
 

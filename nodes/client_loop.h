@@ -69,7 +69,7 @@ typedef struct ClientProtocol {
                      * stream */
     /* Chooses the next operation and fills in @call, which is zero but for its
      * id. The bytes have to be valid until next() returns; the loop copies
-     * them. */
+     * them. A request on a stream must not be empty. */
     void (*next)(void *client, ClientCall *call, Stream *dice);
     /* Reads what the node sent: a datagram, or the next bytes of the stream.
      * Calls client_loop_end() or client_loop_retry() for each answer. */
@@ -108,7 +108,8 @@ void client_loop_end(ClientLoop *loop, uint64_t id, ClientOutcome outcome,
 /* The node refused call @id, which has certainly not happened. The loop sends
  * it to @node, or to any other one if that is 0, as soon as the node has
  * answered the rest. If @node is the same one, it is busy: after a pause, it is
- * asked again. */
+ * asked again. The loop then sends few requests, and more with each answer.
+ * Calls with less than half of their time left go last. */
 void client_loop_retry(ClientLoop *loop, uint64_t id, NodeId node);
 /* The node does not know whether call @id has happened. If that is `exact`, the
  * loop sends it to another node; otherwise it ends as CLIENT_INFO. */

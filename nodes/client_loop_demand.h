@@ -40,6 +40,13 @@ void client_loop_send(ClientLoop *loop, const ClientCall *call);
  * repeated, this replaces its request. If it is at a node, nothing happens. */
 void client_loop_send_waiting(ClientLoop *loop, const ClientCall *call,
                               SimTime until);
+/* The next two also work in a loop that begins calls by itself. On a stream,
+ * such a loop holds a call if next() leaves its request empty. */
+/* Returns true if call @id has begun and not ended. */
+bool client_loop_is_under_way(const ClientLoop *loop, uint64_t id);
+/* As client_loop_send(), for any call that is under way. An earlier request of
+ * the call must only have prepared this one, such as by opening a session. */
+void client_loop_continue(ClientLoop *loop, const ClientCall *call);
 /* For answer(): goes to @node as soon as all requests are answered. */
 void client_loop_prefer(ClientLoop *loop, NodeId node);
 /* For answer(): returns the owner of call @id, or NULL if its request is not at

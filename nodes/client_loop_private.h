@@ -29,6 +29,7 @@ typedef struct Process {
     SimTime wake;        /* when something is due: idle: the next operation */
     SimTime rested;      /* idle in a closed loop: the end of its pause */
     SimTime deadline;    /* of the operation */
+    SimTime stale_at;    /* half of its time is over */
     SimTime sent_at;     /* or the later time before which no answer is due */
     SimTime waits_until; /* see client_loop_send_waiting() */
     uint64_t id;
@@ -76,7 +77,10 @@ struct ClientLoop {
     SimTime opened_at;  /* when the loop asked for the stream */
     SimTime send_at;    /* the node is busy: nothing is sent before */
     SimTime busy_until; /* the node was busy: it gets more patience */
-    SimTime patience;   /* a node that is silent for so long is left */
+    /* After a refusal, at most `quota` and `credit` requests leave in each
+     * BACKOFF, until none waits. Otherwise `quota` is 0. */
+    unsigned quota, credit;
+    SimTime patience; /* a node that is silent for so long is left */
 };
 
 static inline Process *

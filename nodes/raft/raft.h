@@ -438,6 +438,8 @@ typedef struct Raft {
     SimTime trial_until; /* a leader gave way to see if another does better */
     RaftService service;
     RaftBacklog backlog;
+    SimTime heartbeat_at; /* when RAFT_TIMER_HEARTBEAT is due */
+    SimTime late_until;   /* before this time, the leader's CPU is behind */
 } Raft;
 
 /* Sets all settings to their defaults. */

@@ -89,7 +89,7 @@ raft_idle_flush(Raft *raft, Effects *fx)
     raft->resting &= raft->role == RAFT_LEADER;
     if (raft->resting && rest_end(raft) == 0) {
         raft->resting = false;
-        effects_timer(fx, RAFT_TIMER_HEARTBEAT,
-                      raft->now + raft->settings.heartbeat);
+        raft->heartbeat_at = raft->now + raft->settings.heartbeat;
+        effects_timer(fx, RAFT_TIMER_HEARTBEAT, raft->heartbeat_at);
     }
 }

@@ -17,6 +17,10 @@
 
 /* Bytes of a datagram that are not entries. */
 #define APPEND_OVERHEAD RAFT_WIRE_SMALL
+/* If a heartbeat is late by this part of the longest election timeout, the
+ * leader saves messages for so many timeouts. */
+#define LATE_PARTS    30u
+#define LATE_TIMEOUTS 10u
 
 static void flush_peer(Raft *raft, NodeId id, Effects *fx);
 static bool send_entries(Raft *raft, NodeId id, Effects *fx);
@@ -45,8 +49,8 @@ raft_replication_start(Raft *raft, Effects *fx)
     for (NodeId id = 1; id <= raft->node_count; id++) {
         raft_replication_meet(raft, id);
     }
-    effects_timer(fx, RAFT_TIMER_HEARTBEAT,
-                  raft->now + raft->settings.heartbeat);
+    raft->heartbeat_at = raft->now + raft->settings.heartbeat;
+    effects_timer(fx, RAFT_TIMER_HEARTBEAT, raft->heartbeat_at);
 }
 
 void
@@ -130,6 +134,7 @@ void
 raft_replication_heartbeat(Raft *raft, Effects *fx)
 {
     SimTime recent = raft->settings.heartbeat / 2;
+    SimTime timeout = raft->settings.election_timeout.high;
 
     if (raft->role != RAFT_LEADER && BUG(RAFT_DEPOSED_HEARTBEAT)) {
         for (NodeId id = 1; id <= raft->node_count; id++) {
@@ -140,6 +145,11 @@ raft_replication_heartbeat(Raft *raft, Effects *fx)
     }
     if (raft->role != RAFT_LEADER) {
         return; /* the timer was due before it was cancelled */
+    }
+    /* A timer waits for the CPU as long as any other input. */
+    if (raft->now > raft->heartbeat_at + timeout / LATE_PARTS &&
+        !BUG(RAFT_LATE_LEADER_PIPELINES)) {
+        raft->late_until = raft->now + LATE_TIMEOUTS * timeout;
     }
     raft_backlog_sample(raft);
     for (unsigned i = 0; i < raft->configuration->count; i++) {
@@ -176,7 +186,8 @@ raft_replication_heartbeat(Raft *raft, Effects *fx)
             raft_install_heartbeat(raft, id, fx);
         }
     }
-    effects_timer(fx, RAFT_TIMER_HEARTBEAT, raft_idle_next_heartbeat(raft, fx));
+    raft->heartbeat_at = raft_idle_next_heartbeat(raft, fx);
+    effects_timer(fx, RAFT_TIMER_HEARTBEAT, raft->heartbeat_at);
 }
 
 void
@@ -372,6 +383,21 @@ size_for(const Raft *raft, NodeId id, uint64_t index)
     return raft_wire_entry_size(&entry);
 }
 
+/* Each answer costs the leader CPU time. If that is short, entries wait until
+ * they fill a message or the follower has answered, as in RFC 896. */
+static bool
+waits_for_more(const Raft *raft, NodeId id)
+{
+    const RaftPeer *peer = &raft->peers[id];
+    uint64_t unsent = last_for(raft, id) + 1 - peer->next_index;
+    size_t room = DATAGRAM_MAX - APPEND_OVERHEAD;
+
+    return RARE(raft->now < raft->late_until) && peer->inflight_count > 0 &&
+           unsent < raft->settings.batch_max_entries &&
+           size_for(raft, id, peer->next_index) < room / 2 &&
+           batch(raft, id, peer->next_index, room) == unsent;
+}
+
 static void
 flush_peer(Raft *raft, NodeId id, Effects *fx)
 {
@@ -399,7 +425,8 @@ flush_peer(Raft *raft, NodeId id, Effects *fx)
     }
     while (peer->next_index <= last_for(raft, id) &&
            (peer->inflight_count < peer->window || BUG(RAFT_WINDOW_IGNORED))) {
-        if (!send_entries(raft, id, fx) || RAFT_BUGGIFY(raft, SEND_LESS, fx)) {
+        if (waits_for_more(raft, id) || !send_entries(raft, id, fx) ||
+            RAFT_BUGGIFY(raft, SEND_LESS, fx)) {
             break;
         }
     }

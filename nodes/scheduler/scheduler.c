@@ -75,6 +75,8 @@ decode(Slice bytes, ServiceRequest *request)
         request->redaction = slice_text("\xd0\x02\x01"); /* Request.redact */
     }
     request->created = own->verb == TASK_SUBMIT ? submitted : NULL;
+    request->urgent = own->verb >= TASK_START && own->verb != TASK_RENEW &&
+                      !BUG(TASK_REPORTS_WAIT);
     request->revision = task_wire_is_recent(own->spec);
     return own->verb < TASK_RULES;
 }

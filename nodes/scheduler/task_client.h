@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What the client programs of the scheduler share. The client opens a session
- * before it asks for anything else, so a repeated submission counts once. */
+ * before it submits a task, so a repeated submission counts once. */
 #ifndef SEEDBED_TASK_CLIENT_H
 #define SEEDBED_TASK_CLIENT_H
 
@@ -15,7 +15,8 @@ typedef struct TaskClient {
     /* Sees each answer before the loop does. It may come more than once. */
     void (*answer)(void *self, const ServiceReply *reply, Effects *fx);
     /* Private. */
-    uint64_t opener; /* the last call that asked for a session */
+    uint64_t opener; /* the call that asks for a session, or 0 */
+    GQueue held;     /* TaskRequest: the submissions that wait for it */
     Bytes *request;
 } TaskClient;
 
@@ -25,7 +26,7 @@ bool task_client_init(TaskClient *client, const NodeSetup *setup,
                       size_t error_size);
 void task_client_clear(TaskClient *client);
 /* Makes @request that of @call. A submission without a session gets that of
- * the client, and a new serial number. */
+ * the client, and a new serial number if it has none. */
 void task_client_ask(TaskClient *client, ClientCall *call, TaskRequest request);
 
 #endif

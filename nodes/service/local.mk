@@ -21,6 +21,7 @@ libnodes_a_SOURCES += %D%/service_server.c %D%/service_server.h
 libnodes_a_SOURCES += %D%/service_sessions.c %D%/service_sessions.h
 libnodes_a_SOURCES += %D%/service_settings.c %D%/service_settings.h
 libnodes_a_SOURCES += %D%/service_steady.c %D%/service_steady.h
+libnodes_a_SOURCES += %D%/service_window.c %D%/service_window.h
 libnodes_a_SOURCES += %D%/service_wire.c %D%/service_wire.h
 libnodes_a_SOURCES += %D%/service_words.h
 
@@ -47,7 +48,8 @@ libseedbed_service_a_SOURCES = \
 	%D%/service_group.c %D%/service_leader.c %D%/service_log.c \
 	%D%/service_members.c %D%/service_picture.c %D%/service_reads.c \
 	%D%/service_server.c %D%/service_sessions.c %D%/service_settings.c \
-	%D%/service_permit.c %D%/service_steady.c %D%/service_wire.c
+	%D%/service_permit.c %D%/service_steady.c %D%/service_window.c \
+	%D%/service_wire.c
 nobase_pkginclude_HEADERS += \
 	%D%/service.h %D%/service_client.h \
 	%D%/service_lead.h %D%/service_wire.h %D%/service_words.h

@@ -5,6 +5,7 @@
 
 #include <glib.h>
 
+#include "nodes/client_loop_demand.h"
 #include "nodes/node_set.h"
 #include "nodes/service/service_client.h"
 #include "nodes/service/service_members.h"
@@ -19,6 +20,7 @@ typedef struct Client {
     bool any;                 /* a setting */
     NodeSet protect;          /* a setting */
     ServiceAdminister ask;    /* the last request */
+    uint64_t since;           /* all calls from this id on had that request */
     uint8_t request[SERVICE_MEMBERS_MAX];
 } Client;
 
@@ -83,6 +85,7 @@ next(void *node, ClientCall *call, Stream *dice)
 {
     Client *client = node;
     ServiceAdminister ask = {.id = call->id, .verb = SERVICE_CHANGE};
+    bool waits = client_loop_is_under_way(client->service.loop, client->since);
 
     if (client->to != 0) {
         ask.verb = SERVICE_TRANSFER;
@@ -92,8 +95,13 @@ next(void *node, ClientCall *call, Stream *dice)
         ask.remove = (NodeId)client->remove;
     } else if (client->any) {
         draw_any(client, &ask, dice);
+    } else if (waits) {
+        /* The next change depends on the outcome of this one. */
+        ask = client->ask;
+        ask.id = call->id;
     } else {
         draw(client, &ask, dice);
+        client->since = call->id;
     }
     client->ask = ask;
     call->operation = CLIENT_MEMBERS;
@@ -107,7 +115,7 @@ answer(void *node, ServiceReply *reply, G_GNUC_UNUSED Effects *fx)
 {
     Client *client = node;
 
-    if (reply->status == SERVICE_OK && reply->id == client->ask.id &&
+    if (reply->status == SERVICE_OK && reply->id >= client->since &&
         client->ask.verb == SERVICE_CHANGE) {
         client->spare = client->ask.remove;
     }

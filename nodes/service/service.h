@@ -160,6 +160,9 @@ typedef struct ServiceRequest {
     /* For the audit log: returns the number of the thing that the request has
      * created, from the @value of its answer. May be NULL. */
     uint64_t (*created)(Slice value);
+    /* It comes from within the cluster, and carries on work that was accepted
+     * earlier. An overloaded leader then keeps the queue of clients short. */
+    bool urgent;
 } ServiceRequest;
 
 /* A request that is committed. */

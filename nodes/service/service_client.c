@@ -4,6 +4,9 @@
 
 #include <glib.h>
 
+#include "nodes/bugs.h"
+#include "nodes/client_loop_private.h"
+
 void
 service_client_number(ServiceSession *session, const ClientLoop *loop,
                       ClientCall *call)
@@ -50,6 +53,9 @@ service_client_end(ClientLoop *loop, ServiceSession *session,
         break;
     case SERVICE_BUSY:
         client_loop_retry(loop, reply->id, client_loop_node(loop));
+        if (BUG(KV_CLIENT_FLOODS)) {
+            loop->quota = 0;
+        }
         break;
     case SERVICE_UNKNOWN:
         client_loop_doubt(loop, reply->id, fx);

@@ -19,6 +19,7 @@
 #include "nodes/service/service_permit.h"
 #include "nodes/service/service_reads.h"
 #include "nodes/service/service_sessions.h"
+#include "nodes/service/service_window.h"
 
 /* A command that this node has proposed and not applied yet. */
 typedef struct Pending {
@@ -30,6 +31,7 @@ typedef struct Pending {
     SimTime proposed_at;
     char *audit;                      /* from permit_describe() */
     uint64_t (*created)(Slice value); /* as in ServiceRequest */
+    ServiceWindowEntry entry;
 } Pending;
 
 struct ServiceServer {
@@ -41,6 +43,7 @@ struct ServiceServer {
     Pending *pending; /* a ring buffer */
     uint64_t pending_mask, pending_first, pending_end;
     uint64_t pending_bytes;
+    ServiceWindow window;    /* only valid on a leader */
     uint64_t pending_budget; /* its share of the node's memory */
     bool restored;           /* a snapshot was just restored; for
                               * KV_SKIP_AFTER_RESTART */
@@ -202,6 +205,20 @@ clients_wait_too_long(const ServiceServer *server)
            raft_backlog_is_inherited(server->raft) && may_be_busy(server->raft);
 }
 
+/* A leader that keeps refusing may be the cause, so it counts as slow. */
+static bool
+window_is_full(ServiceServer *server)
+{
+    Raft *raft = server->raft;
+    bool full =
+        raft->role == RAFT_LEADER && server->settings->pending_wait == 0 &&
+        service_window_refuses(&server->window, raft) && may_be_busy(raft);
+
+    raft->service.slow |=
+        full && service_window_is_overrun(&server->window, raft);
+    return full;
+}
+
 /* As service_permit(). Appends request->redaction to @bytes if it applies. */
 static bool
 is_allowed(ServiceServer *server, const ServicePart *part, LinkId link,
@@ -279,18 +296,26 @@ on_request(ServiceServer *server, LinkId link, Slice bytes, Effects *fx)
             server->reads,
             (ServiceRead){number, request.id, link, serial, bytes, part}, fx);
         return;
-    } else if (link_is_stream(link) && clients_wait_too_long(server)) {
+    } else if (link_is_stream(link) &&
+               (window_is_full(server) || clients_wait_too_long(server))) {
         reply.status = SERVICE_BUSY;
         reply.value = slice_text("earlier requests wait too long for a commit");
         SOMETIMES(fx, KV_BUSY);
     } else if ((index = propose(server, part->service->number, &request, bytes,
                                 fx)) != 0) {
         if (!BUG(KV_ANSWER_EARLY) || !request.blind) {
+            ServiceWindowKind kind = link_is_stream(link)
+                                         ? SERVICE_WINDOW_CLIENT
+                                     : request.urgent ? SERVICE_WINDOW_URGENT
+                                                      : SERVICE_WINDOW_OTHER;
+
             push(server,
-                 (Pending){index, request.id, link, serial, bytes.size,
-                           server->raft->now,
-                           permit_describe(server->permits, &request.permit),
-                           request.created});
+                 (Pending){
+                     index, request.id, link, serial, bytes.size,
+                     server->raft->now,
+                     permit_describe(server->permits, &request.permit),
+                     request.created,
+                     service_window_add(&server->window, kind, bytes.size)});
             return;
         }
     } else {
@@ -519,6 +544,12 @@ machine_apply(void *self, uint64_t index, const RaftEntry *entry, Effects *fx)
     g_assert(server->pending_bytes >= pending->size);
     server->pending_first++;
     server->pending_bytes -= pending->size;
+    service_window_commit(
+        &server->window, server->raft, pending->entry,
+        server->raft->now - pending->proposed_at,
+        server->pending_first == server->pending_end ||
+            server->pending[server->pending_first & server->pending_mask]
+                    .index > server->raft->commit_index);
     if (G_UNLIKELY(pending->audit != NULL)) {
         audit(server, pending, applied ? &reply : NULL);
     }
@@ -536,6 +567,7 @@ machine_role(void *self, Effects *fx)
 
     if (server->raft->role == RAFT_LEADER) {
         g_assert(server->pending_first == server->pending_end);
+        service_window_begin(&server->window, server->raft);
         return;
     }
     if (server->pending_first != server->pending_end) {

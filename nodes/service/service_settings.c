@@ -185,8 +185,8 @@ service_settings_keys(ServiceSettings *settings, ConfigKey *keys)
         {"pending_max_wait", CONFIG_DURATION, &settings->pending_wait, 0, hour,
          "While a request has waited longer than this for its commit, the "
          "leader takes no more from clients. Choose more than a commit "
-         "normally takes, and less than clients wait. 0: only while a "
-         "backlog builds up, and then with the longest election_timeout."},
+         "normally takes, and less than clients wait. 0: the leader measures "
+         "its capacity, and refuses only while a queue builds up."},
         {"session_timeout", CONFIG_DURATION, &settings->session_timeout, SIM_MS,
          UINT64_C(8766) * hour,
          "A session of a client ends if it is unused for longer. The leader "

@@ -17,6 +17,7 @@
 typedef struct Client {
     ServiceClient service;
     RosterRequest request; /* the last one */
+    uint64_t since;        /* all calls from this id on had that order */
     uint8_t bytes[ROSTER_REQUEST_MAX];
     char text[32];
     NodeId self;
@@ -82,7 +83,13 @@ next(void *self, ClientCall *call, Stream *dice)
         request->after = client->after;
         call->operation = CLIENT_NEXT;
     } else {
-        *request = next_order(client, dice);
+        RosterRequest order = next_order(client, dice);
+
+        if (order.verb != request->verb || order.node != request->node ||
+            client_loop_oldest(client->service.loop) == UINT64_MAX) {
+            client->since = call->id;
+        }
+        *request = order;
         call->operation = CLIENT_MEMBERS;
     }
     request->id = call->id;
@@ -139,7 +146,7 @@ answer(void *self, ServiceReply *reply, Effects *fx)
     } else {
         reply->absent = true;
     }
-    for (unsigned i = 0; reply->id == request->id && i < ROSTER_ORDERS; i++) {
+    for (unsigned i = 0; reply->id >= client->since && i < ROSTER_ORDERS; i++) {
         if (request->verb != roster_wire_orders[i]) {
             continue;
         }

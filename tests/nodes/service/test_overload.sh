@@ -1,6 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # An overload ends soon after its cause, and only because of pending_max_wait.
+# A cluster that is slow, but keeps up, refuses nobody.
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
 
@@ -39,3 +40,42 @@ END
 expect 0 "$seedbed" run "$folder/far.yaml" --no-out
 expect 1 "$seedbed" run "$folder/far.yaml" --no-out --set nodes.config.pending_max_wait=300ms
 says 'latency.p90'
+
+# Slow syncs at a high rate make a long queue, but a stable one. Nobody is refused.
+cat >"$folder/stable.yaml" <<'END'
+duration: 8 s
+nodes: {count: 5, program: raft-kv}
+network: {links: delay 1ms 200us}
+disk: {sync: 2 ms, sync_p99: 10 ms}
+clients: [{rate: 300/s, start: 1 s, mix: {write: 1}, value_size: 4 KiB, keys: 10000, timeout: 3 s, config: {retry: 1500 ms}}]
+faults: {timed: [{at: 2 s, kind: disk-slow, nodes: all, amount: 250 ms}]}
+expect:
+  elections: 1..1
+  # Fact 29 is kv-busy.
+  script: count("refused", 0) on("sometimes", function(seen) if seen.fact == 29 then count("refused") end end)
+  criteria: [availability >= 100%, refused <= 0]
+END
+expect 0 "$seedbed" sweep "$folder/stable.yaml" --no-out --seeds 1..3 --jobs 1
+expect 1 "$seedbed" run "$folder/stable.yaml" --no-out --set nodes.config.pending_max_wait=300ms
+says 'refused <= 0'
+# So many entries fill inflight_max. Clients then repeat some requests, but lose none.
+expect 0 "$seedbed" run "$folder/stable.yaml" --no-out --set clients.0.rate=3000/s \
+    --set clients.0.value_size=256 --set 'expect.criteria=[availability >= 100%]'
+
+# A leader that refuses in time still gives way if its own links are the cause.
+cat >"$folder/weak.yaml" <<'END'
+duration: 11 s
+nodes: {count: 5, program: raft-kv}
+network: {links: delay 1ms 200us}
+clients: [{rate: 350/s, start: 1 s, mix: {write: 1}, value_size: 4 KiB, keys: 1000}]
+faults: {timed: [{at: 1 s, kind: link, nodes: leader, netem: rate 6mbit}]}
+expect: {duties: true, elections: 2..2, criteria: [availability >= 80%]}
+END
+expect 0 "$seedbed" run "$folder/weak.yaml" --no-out
+
+# After slow syncs, commits must become quick again, although many clients keep the queue full.
+expect 0 "$seedbed" sweep "$scenarios/raft-saturated.yaml" --no-out --seeds 1..2 --jobs 1 \
+    --set duration=25s --set nodes.uplink=1Gbit --set disk.rate=12Mbit --set nodes.config.check_quorum=off \
+    --set clients.0.count=100 --set clients.0.rate=7/s \
+    --set 'faults.timed=[{at: 2 s, kind: disk-slow, nodes: all, amount: 500 ms, for: 4 s}]' \
+    --set 'expect.criteria=[operations_ok >= 5000]'

@@ -3,6 +3,7 @@
 
 #include "nodes/raft/raft_headway.h"
 #include "sim/protocols/raft/duties/duty_links.h"
+#include "sim/protocols/raft/duties/duty_requests.h"
 
 /* The leader begins to lead the nodes @fresh. */
 static void
@@ -110,7 +111,7 @@ judge_commit(const DutyLeader *leader, const DutyStep *step)
 }
 
 /* Returns true if a timer or an entry waits so long that a heartbeat may find a
- * backlog. */
+ * backlog, or if the leader refuses a request for its load. */
 static bool
 is_slow(const DutyStep *step)
 {
@@ -118,6 +119,11 @@ is_slow(const DutyStep *step)
     SimTime part = (settings->election_timeout.high - settings->heartbeat) / 2;
     uint64_t next = step->before.commit + 1;
 
+    DUTY_EACH (const DutyReply, reply, step->replies) {
+        if (duty_requests_sheds(reply) && next <= step->before.last) {
+            return true;
+        }
+    }
     return step->now - MIN(step->before.wakes, step->now) > part ||
            (next <= step->before.last && index_ring_has(&step->log, next) &&
             step->now - index_ring_at(&step->log, next)->hash > part);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/protocols/raft/duties/duty_requests.h"
 
+#include "nodes/service/service_window.h"
 #include "sim/protocols/raft/duties/duty_links.h"
 
 typedef struct Proposed {
@@ -66,6 +67,27 @@ inherits_backlog(const DutyStep *step)
            beyond <= was->last && duty_step_term(step, beyond) < was->term;
 }
 
+/* A refusal for the size of a request has no words. */
+bool
+duty_requests_sheds(const DutyReply *reply)
+{
+    return reply->service.status == SERVICE_BUSY &&
+           reply->service.value.size > 0;
+}
+
+/* Returns true if so much waits that the leader's window may be full. */
+static bool
+fills_window(const DutyRequests *requests, const DutyStep *step)
+{
+    uint64_t load = requests->bytes +
+                    (uint64_t)SERVICE_WINDOW_ENTRY * requests->proposed.length;
+
+    return step->settings.pending_wait == 0 &&
+           (requests->shed_term == step->before.term
+                ? load > SERVICE_WINDOW_LIGHT
+                : load >= SERVICE_WINDOW_ONSET);
+}
+
 /* Returns true if pending_max_wait lets the node refuse @request, and it did.
  * It need not: it may be cut off, or run an earlier release. */
 static bool
@@ -77,15 +99,16 @@ is_shed(DutyRequests *requests, const DutyStep *step,
                         ?: step->settings.raft.election_timeout.high;
 
     if ((oldest == NULL || step->now - oldest->at <= limit) &&
-        !inherits_backlog(step)) {
+        !inherits_backlog(step) && !fills_window(requests, step)) {
         return false;
     }
-    /* A later request with the same id may be refused for its size, but that
-     * refusal has no words. */
     DUTY_EACH (const DutyReply, reply, step->replies) {
         if (!reply->claimed && reply->service.id == request->service.id) {
-            return reply->service.status == SERVICE_BUSY &&
-                   reply->service.value.size > 0;
+            if (!duty_requests_sheds(reply)) {
+                return false;
+            }
+            requests->shed_term = step->before.term;
+            return true;
         }
     }
     return false;

@@ -11,9 +11,13 @@ typedef struct DutyRequests {
     GQueue proposed; /* in the order of the log */
     uint64_t bytes;  /* of them */
     uint64_t budget; /* the node's memory; 0: it has no limit */
+    /* The last term in which it has refused for its load, or was on trial. */
+    uint64_t shed_term;
 } DutyRequests;
 
 void duty_requests_clear(DutyRequests *requests);
+/* Returns true if @reply says that the leader has too much to do. */
+bool duty_requests_sheds(const DutyReply *reply);
 /* Takes the requests of the step, except those about members. @hands_over is
  * true if the node did so before the step. */
 void duty_requests_take(DutyRequests *requests, DutyReads *reads,
