@@ -4,7 +4,8 @@
 title: Leaders with equally slow links do not take turns
 duration: 30 s
 
-nodes: {count: {choose: [3, 5]}, program: raft-kv}
+# With a fixed pending_max_wait, the next leader takes all waiting requests at once.
+nodes: {count: {choose: [3, 5]}, program: raft-kv, config: {pending_max_wait: {choose: [0 s, 1 s]}}}
 network: {links: delay 1ms 500us}
 
 clients:
