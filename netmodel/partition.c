@@ -352,7 +352,7 @@ rule_free(Rule *rule)
 Partition *
 partition_new(unsigned host_count)
 {
-    g_assert(host_count >= 1 && host_count <= NODE_ID_MAX);
+    g_assert(host_count >= 1 && host_count <= NODE_ID_SIMULATED_MAX);
 
     Partition *partition = g_new0(Partition, 1);
 

@@ -5,6 +5,9 @@
 
 #include <string.h>
 
+/* Ways are a table of all pairs, which each fault fills anew. */
+#define MULTI_HOP_NODES_MAX 1024u
+
 typedef enum Shape {
     SHAPE_MESH,
     SHAPE_RING,
@@ -80,13 +83,19 @@ topology_multi_hop(const Topology *topology)
 Topology *
 topology_parse(const char *text, unsigned node_count, GError **error)
 {
-    g_assert(node_count >= 1 && node_count <= NODE_ID_MAX);
+    g_assert(node_count >= 1 && node_count <= NODE_ID_SIMULATED_MAX);
 
     g_autoptr(Topology) topology = g_new0(Topology, 1);
     g_auto(GStrv) words = g_strsplit_set(text, " \t\r\n,\"", -1);
 
     topology->node_count = node_count;
     if (!parse_words(topology, words, error)) {
+        return NULL;
+    }
+    if (topology->multi_hop && node_count > MULTI_HOP_NODES_MAX) {
+        g_set_error(error, TOPOLOGY_ERROR, 0,
+                    "found multi-hop for %u nodes, expected at most %u",
+                    node_count, MULTI_HOP_NODES_MAX);
         return NULL;
     }
     link_all(topology);

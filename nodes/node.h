@@ -42,6 +42,8 @@ typedef uint64_t SimTime;
  * node_count. Nodes outside the cluster follow, then clients. 0 is nobody. */
 typedef uint32_t NodeId;
 #define NODE_ID_MAX 4095u
+/* A scenario may ask for more hosts, up to this id. Live nodes never do. */
+#define NODE_ID_SIMULATED_MAX 16383u
 
 /* A number that the program gives to a SYNC, READ or SPAWN. The answer carries
  * the same number. 0 means no token. Until the node restarts, the token of

@@ -98,10 +98,11 @@ control_get_setup(Slice message, ControlSetup *setup, ControlError *error)
             setup->abi = (uint32_t)MIN(reader.value, UINT32_MAX);
             break;
         case VARINT(2):
-            setup->self = (NodeId)MIN(reader.value, NODE_ID_MAX + 1);
+            setup->self = (NodeId)MIN(reader.value, NODE_ID_SIMULATED_MAX + 1);
             break;
         case VARINT(3):
-            setup->node_count = (unsigned)MIN(reader.value, NODE_ID_MAX + 1);
+            setup->node_count =
+                (unsigned)MIN(reader.value, NODE_ID_SIMULATED_MAX + 1);
             break;
         case BYTES(4):
             config = slice_of(reader.data, reader.size);
@@ -144,8 +145,8 @@ control_get_setup(Slice message, ControlSetup *setup, ControlError *error)
     if (reader.rest.bad) {
         return refuse(error, "setup", "not in the wire format");
     }
-    if (setup->self < 1 || setup->self > NODE_ID_MAX ||
-        setup->node_count > NODE_ID_MAX) {
+    if (setup->self < 1 || setup->self > NODE_ID_SIMULATED_MAX ||
+        setup->node_count > NODE_ID_SIMULATED_MAX) {
         return refuse(error, "setup", "a node id out of range");
     }
     setup->config = g_strndup((const char *)config.data, config.size);
@@ -173,7 +174,7 @@ get_groups(Slice message, ControlSetup *setup)
         if (reader.field != 11) {
             continue;
         }
-        if (setup->group_count == NODE_ID_MAX ||
+        if (setup->group_count == NODE_ID_SIMULATED_MAX ||
             !get_group(slice_of(reader.data, reader.size), &group)) {
             control_setup_clear(setup);
             return false;
@@ -203,8 +204,8 @@ get_group(Slice message, NodeGroup *group)
         }
     }
     if (reader.rest.bad || !text_is_line(name.data, name.size) ||
-        values[2] < 1 || values[2] > NODE_ID_MAX ||
-        values[3] > NODE_ID_MAX + 1 - values[2]) {
+        values[2] < 1 || values[2] > NODE_ID_SIMULATED_MAX ||
+        values[3] > NODE_ID_SIMULATED_MAX + 1 - values[2]) {
         return false;
     }
     *group = (NodeGroup){g_strndup((const char *)name.data, name.size),

@@ -80,7 +80,7 @@ check_link(LinkId link)
 {
     NodeId peer = link_peer(link);
 
-    if (peer < 1 || peer > NODE_ID_MAX) {
+    if (peer < 1 || peer > NODE_ID_SIMULATED_MAX) {
         return "a peer out of range";
     }
     if (!link_is_stream(link)) {

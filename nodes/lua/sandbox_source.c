@@ -173,6 +173,9 @@ sandbox_copy_globals(lua_State *lua)
         lua_rawget(lua, -4);
         lua_rawset(lua, -5);
     }
+    if (lua_getmetatable(lua, -3)) {
+        lua_setmetatable(lua, -5);
+    }
     lua_pop(lua, 3);
     lua_pushvalue(lua, -1);
     lua_setfield(lua, -2, "_G");

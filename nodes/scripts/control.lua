@@ -353,13 +353,34 @@ local function ids(first, size)
 end
 
 me = {id = core.self, index = core.self, incarnation = core.incarnation}
-nodes = ids(1, core.node_count)
-groups = {}
+
+local lists = {}
+
+function lists.nodes()
+  return ids(1, core.node_count)
+end
+
+function lists.groups()
+  local by_name = {}
+  for _, group in ipairs(core.groups) do
+    if group.name ~= "" then
+      by_name[group.name] = ids(group.first, group.count)
+    end
+  end
+  return by_name
+end
+
+-- In all nodes of a large run, these lists would take gigabytes.
+if core.node_count <= 1024 then
+  nodes, groups = lists.nodes(), lists.groups()
+else
+  setmetatable(_G, {__index = function(globals, name)
+    return lists[name] and rawset(globals, name, lists[name]())[name]
+  end})
+end
+
 local is_client = core.self > core.node_count
 for _, group in ipairs(core.groups) do
-  if group.name ~= "" then
-    groups[group.name] = ids(group.first, group.count)
-  end
   if core.self >= group.first then
     me.group = group.name ~= "" and group.name or nil
     me.index = core.self - group.first + 1

@@ -33,7 +33,7 @@ static uint8_t *put32(uint8_t *at, uint32_t value);
 CaptureEnd
 capture_frame_end(NodeId host, unsigned region, bool is_client, uint16_t port)
 {
-    g_assert(host >= 1 && host <= NODE_ID_MAX);
+    g_assert(host >= 1 && host <= NODE_ID_SIMULATED_MAX);
     g_assert(region <= CAPTURE_REGION_MAX);
 
     CaptureEnd end = {

@@ -503,8 +503,8 @@ static bool
 parse_node(const char *text, NodeId *node)
 {
     uint64_t number = 0;
-    bool good = command_number(text[0] == 'n' ? text + 1 : text, 1, NODE_ID_MAX,
-                               &number);
+    bool good = command_number(text[0] == 'n' ? text + 1 : text, 1,
+                               NODE_ID_SIMULATED_MAX, &number);
 
     *node = (NodeId)number;
     return good;

@@ -89,6 +89,9 @@ cell_handle(Cell *cell, const Event *event)
     g_assert(event_cell(event) == cell->id);
     g_assert(event_at(event) >= cell->now);
     cell->now = event_at(event);
+    if (RARE(cell->links.crowded)) {
+        cell_links_trim(cell);
+    }
     if (event != &cell->out->event) {
         cell->out->event = *event;
     }
@@ -427,8 +430,7 @@ make_node(Cell *cell, NodeSetup *setup)
     crash_box_event(cell->now, first);
     if (world->fatal_node == cell->id && world->fatal_input == first &&
         world->fatal_death->unborn) {
-        cell->death = *world->fatal_death;
-        cell_die(cell);
+        cell_die(cell, world->fatal_death);
         return false;
     }
     if (world->inspects) {
@@ -556,6 +558,8 @@ on_visit(Cell *cell, const Event *event)
 void
 cell_step(Cell *cell)
 {
+    /* It is too large for each cell, and too large to clear in each step. */
+    static _Thread_local CarrierDeath death;
     unsigned done = 0;
     Input *input = &cell->out->input;
 
@@ -571,19 +575,19 @@ cell_step(Cell *cell)
     crash_box_event(cell->now, cell->input_count);
     if (cell->world->fatal_node == cell->id &&
         cell->world->fatal_input == cell->input_count) {
-        cell->death = *cell->world->fatal_death;
-        cell_die(cell);
+        cell_die(cell, cell->world->fatal_death);
         return;
     }
     if (never_ends(cell)) {
         return;
     }
     if (cell_knows_answer(cell)
-            ? !cell_take_answer(cell)
+            ? !cell_take_answer(cell, &death)
             : cell->carrier->ops->step(cell->carrier, input, 1, &cell->out->fx,
-                                       &done, &cell->death) == 0) {
+                                       &done, &death) == 0) {
         effects_reset(&cell->out->fx); /* incomplete effects */
-        cell_die(cell);
+        cell_die(cell, &death);
+        memset(&death, 0, sizeof death);
         return;
     }
     if (RARE(cell->inspector != NULL)) {
@@ -658,7 +662,7 @@ never_ends(Cell *cell)
     }
     cell_nonsense(cell, "took %u inputs within a millisecond: it never rests",
                   BURST_MAX);
-    cell->death.hang = true;
+    cell->death->hang = true;
     return true;
 }
 
@@ -870,6 +874,7 @@ cell_new(CellWorld *world, NodeId id, Carrier *carrier, const char *config,
     } else if (scenario_command_of(world->scenario, id) != NULL) {
         cell->disk = disk_new(&client_disk, 0);
     }
+    cell_links_init(cell);
     cell_redraw(cell);
     return cell;
 }
@@ -909,6 +914,7 @@ cell_free(Cell *cell)
     g_array_free(cell->unsent, TRUE);
     g_queue_free(cell->inbox);
     g_list_free_full(cell->spare, g_free);
+    g_free(cell->death);
     g_free(cell->hosts);
     g_free(cell->config);
     g_free(cell);

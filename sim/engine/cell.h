@@ -102,10 +102,9 @@ typedef struct CellHeld {
     Bytes *bytes;
 } CellHeld;
 
-/* A link to one peer, made when it is first used. Most clients use links to a
- * few nodes only, so a cell allocates room for links in blocks. */
-#define CELL_LINK_BLOCK 64u
+/* A link to one peer, made when it is first used. */
 typedef struct CellLink {
+    NodeId peer; /* 0 in a common link, see CellLinks */
     Link link;
     LinkStreams streams;
     /* The result of partition_check() at this partition_version(). */
@@ -123,9 +122,25 @@ typedef struct CellLink {
     /* For TCP's packets that are no events: */
     LossState unseen_loss;
     Stream unseen;
-    SimTime handshake; /* a dial's round trip, until TCP has taken it */
-    struct Dial *dial; /* NULL unless its datagrams' connection is failing */
+    SimTime handshake;   /* a dial's round trip, until TCP has taken it */
+    struct Dial *dial;   /* NULL unless its datagrams' connection is failing */
+    uint64_t trimmed_at; /* its packet_count at the last trim, or 0 */
 } CellLink;
+
+/* Above so many nodes, a link for each pair would take most of the memory. */
+#define CELL_LINKS_SMALL 64u
+
+/* The outgoing links of a host. In a large run, it keeps only those that are
+ * busy or have a state. Its other datagrams take a common link. */
+typedef struct CellLinks {
+    CellLink **slots; /* a hash table by peer, at most half full */
+    unsigned mask, count;
+    unsigned limit; /* of `count`, for the next trim */
+    bool crowded;   /* a trim is due */
+    uint32_t trims; /* so far: a link that comes back draws new numbers */
+    GSList *common; /* CellLink, one for each configuration */
+    Rates *gone;    /* of the links that were freed, or NULL */
+} CellLinks;
 
 /* A SYNC or a READ that has not ended. */
 typedef struct CellDiskOperation {
@@ -213,7 +228,7 @@ typedef struct Cell {
     uint64_t memory_budget;    /* sent after each start; 0: none */
     CellWorld *world;
     Carrier *carrier;
-    CarrierDeath death;
+    CarrierDeath *death;        /* owned; NULL until it fails */
     char *config;               /* for NodeSetup, see cell_configure() */
     const ScenarioGroup *group; /* NULL for a client */
     unsigned inbox_max;
@@ -244,9 +259,7 @@ typedef struct Cell {
     Token issued[CHANNEL_MAX + 1];
     uint64_t synced_channels; /* bit n: a SYNC of channel n has succeeded */
     uint64_t next_disk_operation;
-    /* Indexed by peer / CELL_LINK_BLOCK, then by the remainder. NULL: not used
-     * yet. */
-    CellLink **links[(NODE_ID_MAX + 1) / CELL_LINK_BLOCK];
+    CellLinks links;
     LinkUplink uplink;
     CellDownlink *downlink; /* NULL: no limit */
     Usage downlink_usage;
@@ -359,9 +372,13 @@ CellLink *cell_link(Cell *cell, NodeId peer);
 /* Like partition_check() for packets to @peer. @link is the link to it, or
  * NULL. It is fast even with many rules. */
 PartitionVerdict cell_link_check(const Cell *cell, NodeId peer, CellLink *link);
-/* Iterates over the links that were used. Returns the first one to a peer above
- * *@peer and stores this peer there, or returns NULL. Begin with *@peer = 0. */
-CellLink *cell_link_next(const Cell *cell, NodeId *peer);
+/* Returns the link to @peer if the host has one now, or else NULL. */
+CellLink *cell_link_find(const Cell *cell, NodeId peer);
+/* Iterates over those links, in an order that repeats. Begin with *@place = 0.
+ * Returns NULL after the last. */
+CellLink *cell_link_next(const Cell *cell, unsigned *place);
+/* Adds what all links of the host have done to @rates. */
+void cell_links_rates(const Cell *cell, Rates *rates);
 /* Call it when CellWorld.ways has changed. */
 void cell_links_changed(Cell *cell);
 /* Returns the one of Cell.senders that has @link, or NULL. */

@@ -117,7 +117,7 @@ cell_knows_answer(const Cell *cell)
 }
 
 bool
-cell_take_answer(Cell *cell)
+cell_take_answer(Cell *cell, CarrierDeath *death)
 {
     CellAhead *ahead = cell->ahead;
     const Input *input = &cell->out->input;
@@ -129,7 +129,7 @@ cell_take_answer(Cell *cell)
              input->message.bytes.data == told->message.bytes.data);
     if (ahead->taken == ahead->answered) {
         ahead->died = false;
-        cell->death = ahead->death;
+        *death = ahead->death;
         return false;
     }
     cell->out->fx = ahead->fx[ahead->taken];

@@ -285,7 +285,7 @@ void
 cell_effects_datagram(Cell *cell, NodeId peer, Channel channel, uint64_t seq,
                       Bytes *bytes)
 {
-    CellLink *way = cell_link(cell, peer);
+    CellLink *way = cell_link_for_datagram(cell, peer, bytes->size);
     PartitionVerdict verdict = cell_link_check(cell, peer, way);
     Fact *fact;
 

@@ -16,25 +16,27 @@ static void kill_process(Cell *cell, FactCrash how, const char *text);
 void
 cell_nonsense(Cell *cell, const char *format, ...)
 {
+    CarrierDeath death = {.nonsense = true};
     va_list arguments;
 
     va_start(arguments, format);
-    g_vsnprintf(cell->death.text, sizeof(cell->death.text), format, arguments);
+    g_vsnprintf(death.text, sizeof(death.text), format, arguments);
     va_end(arguments);
-    cell->death.nonsense = true;
-    cell_die(cell);
+    cell_die(cell, &death);
 }
 
-/* The program crashed by itself, see cell->death, and will not be started
+/* The program crashed by itself, and will not be started
  * again. The machine still runs: it resets the streams. */
 void
-cell_die(Cell *cell)
+cell_die(Cell *cell, const CarrierDeath *death)
 {
-    const char *printed = cell->death.printed;
+    const char *printed = death->printed;
 
-    cell->death.died = true;
+    cell->death = cell->death ?: g_new(CarrierDeath, 1);
+    *cell->death = *death;
+    cell->death->died = true;
     cell->failed = true;
-    cell->out->record.death = &cell->death;
+    cell->out->record.death = cell->death;
     if (printed != NULL) {
         printed_probe(&cell->out->fx, slice_text(printed), 0);
         cell->out->record.absent_probes &= ~PROBE_BIT(PRINTED);

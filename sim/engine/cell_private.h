@@ -51,7 +51,7 @@ bool cell_child_input(Cell *cell, const Event *event);
 void cell_effects_waiting_clear(CellWaiting *waiting);
 COLD void cell_nonsense(Cell *cell, const char *format, ...)
     G_GNUC_PRINTF(2, 3);
-COLD void cell_die(Cell *cell);
+COLD void cell_die(Cell *cell, const CarrierDeath *death);
 void cell_end_process(Cell *cell);
 /* Call it just before the program ends, whether or not a kernel goes on. */
 void cell_note_end(Cell *cell);
@@ -72,8 +72,8 @@ void cell_stop_program(Cell *cell);
 /* Returns true if the program already got the current input in advance. */
 bool cell_knows_answer(const Cell *cell);
 /* Moves its effects into the output. Returns false if the program died of this
- * input; see cell->death. */
-bool cell_take_answer(Cell *cell);
+ * input; then it fills in @death. */
+bool cell_take_answer(Cell *cell, CarrierDeath *death);
 void cell_forget_answers(Cell *cell);
 void cell_ahead_free(Cell *cell);
 /* Returns the delay between two hosts, without jitter. */
@@ -95,8 +95,13 @@ void cell_drop_datagram(Cell *cell, const Event *event, const char *reason);
 bool cell_link_cut_back(const Cell *cell, NodeId peer, CellLink *link);
 /* Draws whether @config, which may be NULL, loses a packet that is no event. */
 bool cell_link_loses(CellLink *link, const NetemConfig *config);
+/* Like cell_link(), for a datagram of @size. The link may be a common one. */
+CellLink *cell_link_for_datagram(Cell *cell, NodeId peer, size_t size);
+/* Frees the links that are idle. No caller may hold a link. */
+COLD void cell_links_trim(Cell *cell);
 /* Gives new random streams to all links. */
 void cell_links_redraw(Cell *cell);
+void cell_links_init(Cell *cell);
 void cell_links_free(Cell *cell);
 SimTime cell_explored(Cell *cell, SimTime at, uint64_t seq);
 

@@ -339,12 +339,7 @@ engine_rates(const Engine *engine, Rates *rates)
 {
     *rates = (Rates){0};
     for (unsigned id = 1; id <= engine->shared.host_count; id++) {
-        const CellLink *link;
-
-        for (NodeId peer = 0; (link = cell_link_next(engine->shared.cells[id],
-                                                     &peer)) != NULL;) {
-            link_rates(&link->link, rates);
-        }
+        cell_links_rates(engine->shared.cells[id], rates);
     }
     /* A sweep's sum needs independent trials, so a start counts only once. */
     for (unsigned i = 0; i < RATES_COUNT; i++) {
@@ -419,7 +414,7 @@ engine_new(const EngineConfig *config, GError **error)
     for (unsigned i = 0; i < scenario->client_group_count; i++) {
         hosts += scenario->clients[i].count;
     }
-    g_assert(hosts <= NODE_ID_MAX);
+    g_assert(hosts <= NODE_ID_SIMULATED_MAX);
     engine->config = *config;
     engine->processes =
         scenario_has_processes(scenario, config->isolation == ENGINE_PROCESS);

@@ -135,6 +135,13 @@ tcp_datagram_send(Cell *cell, CellLink *way, CellHeld datagram)
     return true;
 }
 
+bool
+tcp_datagram_is_idle(const Cell *cell, const StreamEnd *end)
+{
+    return !link_is_stream(end->link) && end->unsent_bytes == 0 &&
+           end->to_downlink == 0 && end->ordered_until <= cell->now;
+}
+
 void
 tcp_datagram_emit(Cell *cell, StreamEnd *end, Chunk *chunk, SimTime at)
 {

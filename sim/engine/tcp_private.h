@@ -111,6 +111,8 @@ void cell_downlink_send(Cell *cell, StreamEnd *end, const LinkBurst *burst,
 
 /* In tcp_datagram.c. Takes @chunk, which arrives at @at. */
 void tcp_datagram_emit(Cell *cell, StreamEnd *end, Chunk *chunk, SimTime at);
+/* Returns true if @end is a connection for datagrams with nothing to do. */
+bool tcp_datagram_is_idle(const Cell *cell, const StreamEnd *end);
 /* Drops @end, states the loss of its datagrams, and dials again. */
 void tcp_datagram_give_up(Cell *cell, StreamEnd *end);
 

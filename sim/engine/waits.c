@@ -21,8 +21,9 @@ typedef struct Starts {
 struct Waits {
     const Scenario *scenario;
     bool setup_complete; /* so all nodes count as ready for the plan */
-    uint8_t stages[NODE_ID_MAX + 1]; /* by host: a bit for each ScenarioStage */
-    bool disturbed;                  /* a fault has begun */
+    uint8_t stages[NODE_ID_SIMULATED_MAX +
+                   1]; /* by host: a bit for each ScenarioStage */
+    bool disturbed;    /* a fault has begun */
     SimTime now;
     Starts starts[]; /* by node */
 };

@@ -251,7 +251,7 @@ blame(World *world, const Fact *fact)
 {
     const Partition *partition = world->shared->partition;
     NodeId peer = link_peer(fact->link);
-    CellLink *link = cell_link(world->shared->cells[fact->node], peer);
+    CellLink *link = cell_link_find(world->shared->cells[fact->node], peer);
 
     if (link != NULL) {
         if (link->blamed == partition_version(partition)) {
@@ -260,7 +260,9 @@ blame(World *world, const Fact *fact)
         link->blamed = partition_version(partition);
     }
     blame_hop(world, fact->node, peer);
-    for (int usual = 0; world->multi_hop && link != NULL && usual < 2;
+    for (int usual = 0;
+         world->multi_hop && usual < 2 &&
+         ways_between(world->shared->ways, fact->node, peer) != NULL;
          usual++) {
         for (NodeId at = peer, before; at != fact->node; at = before) {
             before =

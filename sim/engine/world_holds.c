@@ -194,9 +194,9 @@ world_holds_each(const World *world, SimTime now, WorldHoldEach each,
         const Cell *cell = world->shared->cells[id];
         const CellLink *way;
 
-        for (NodeId peer = 0;
-             cell_runs(cell) && (way = cell_link_next(cell, &peer)) != NULL;) {
-            search_link(&search, cell, peer, way);
+        for (unsigned at = 0;
+             cell_runs(cell) && (way = cell_link_next(cell, &at)) != NULL;) {
+            search_link(&search, cell, way->peer, way);
         }
     }
 }

@@ -8,7 +8,7 @@
 #define HOST_BITS (BUSIEST_KIND_SHIFT / 2)
 #define HOST_MASK ((1u << HOST_BITS) - 1)
 
-G_STATIC_ASSERT(2 * NODE_ID_MAX < HOST_MASK);
+G_STATIC_ASSERT(2 * NODE_ID_SIMULATED_MAX < HOST_MASK);
 
 static void
 consider(Busiest *busiest, uint64_t kind, const Cell *cell, uint64_t peer,
@@ -44,8 +44,8 @@ busiest_find(const CellWorld *world, SimTime from, SimTime to, SimTime end)
             consider(&busiest, BUSIEST_DISK, cell, 0,
                      usage_ppb(disk_usage(cell->disk), from, to));
         }
-        for (NodeId peer = 0; (link = cell_link_next(cell, &peer)) != NULL;) {
-            consider(&busiest, BUSIEST_LINK, cell, peer,
+        for (unsigned at = 0; (link = cell_link_next(cell, &at)) != NULL;) {
+            consider(&busiest, BUSIEST_LINK, cell, link->peer,
                      usage_ppb(&link->link.usage, from, to));
         }
     }

@@ -467,7 +467,8 @@ put_host(GString *out, const ReportData *data, JsonNode *violation)
 static NodeId
 host_of(JsonNode *violation)
 {
-    return (NodeId)MIN(json_read_count(violation, "node"), NODE_ID_MAX);
+    return (NodeId)MIN(json_read_count(violation, "node"),
+                       NODE_ID_SIMULATED_MAX);
 }
 
 /* Returns true if the page calls @host by the name of its service alone. */

@@ -224,7 +224,7 @@ role_row(ReportData *data, char **fields)
     ReportRole role = {0};
     uint64_t node, kind;
 
-    if (!number(fields[0], NODE_ID_MAX, &node) || node == 0 ||
+    if (!number(fields[0], NODE_ID_SIMULATED_MAX, &node) || node == 0 ||
         !number(fields[1], REPORT_ROLE_COUNT - 1, &kind) ||
         !number(fields[2], UINT64_MAX, &role.term) ||
         !number(fields[3], SIM_NEVER, &role.start) ||
@@ -457,7 +457,7 @@ report_data_free(ReportData *data)
     g_clear_pointer(&data->run, json_node_unref);
     g_free(data->title);
     charts_free(data->charts);
-    for (NodeId host = 0; host <= NODE_ID_MAX; host++) {
+    for (NodeId host = 0; host <= NODE_ID_SIMULATED_MAX; host++) {
         g_free(data->members[host]);
         g_free(data->names[host]);
     }
@@ -506,7 +506,7 @@ read_members(ReportData *data, const char *folder)
         uint64_t host;
 
         if (g_strv_length(fields) == 3 &&
-            number(fields[0], NODE_ID_MAX, &host) && host > 0 &&
+            number(fields[0], NODE_ID_SIMULATED_MAX, &host) && host > 0 &&
             data->members[host] == NULL) {
             bool alone = strcmp(fields[2], "1") == 0 &&
                          !g_str_has_suffix(line[1] ?: "", ",2");
@@ -519,7 +519,7 @@ read_members(ReportData *data, const char *folder)
         }
     }
     data->names[0] = g_strdup("");
-    for (NodeId host = 1; host <= NODE_ID_MAX; host++) {
+    for (NodeId host = 1; host <= NODE_ID_SIMULATED_MAX; host++) {
         if (data->names[host] == NULL) {
             data->names[host] = g_strdup_printf(
                 "%c%u", host <= data->node_count ? 'n' : 'c', host);
@@ -543,7 +543,7 @@ report_data_fault(const ReportData *data, const ReportFault *fault)
         guint64 host = (**word == 'n' || **word == 'c')
                            ? g_ascii_strtoull(*word + 1, &rest, 10)
                            : 0;
-        bool named = host > 0 && host <= NODE_ID_MAX;
+        bool named = host > 0 && host <= NODE_ID_SIMULATED_MAX;
 
         g_string_append_printf(text, " %s%s", named ? data->names[host] : "",
                                named ? rest : *word);

@@ -49,10 +49,11 @@ typedef struct ReportData {
     JsonNode *run; /* run.json */
     char *title;   /* of the scenario; if it has none, its name */
     unsigned node_count;
-    char *members[NODE_ID_MAX + 1]; /* by host: "storage:2", or NULL */
+    char
+        *members[NODE_ID_SIMULATED_MAX + 1]; /* by host: "storage:2", or NULL */
     /* By host: "worker", "api:2" in a group of several, or else "n3" or "c7".
      * Host 0 has "". */
-    char *names[NODE_ID_MAX + 1];
+    char *names[NODE_ID_SIMULATED_MAX + 1];
     bool has_commands; /* some hosts are Linux programs */
     SimTime end;
     /* When the first violation began and what happened then, if it was found

@@ -50,7 +50,8 @@ report_event_parse(const char *line, size_t size, ReportEvent *event)
     if (take(&scan, "(") && (space = find(scan, " ")) != NULL) {
         scan.at = space + 1;
     }
-    if (cell > NODE_ID_MAX || scan.end - scan.at < 2 || scan.at[1] != ' ') {
+    if (cell > NODE_ID_SIMULATED_MAX || scan.end - scan.at < 2 ||
+        scan.at[1] != ' ') {
         return false;
     }
     event->cell = (NodeId)cell;
@@ -97,7 +98,7 @@ read_message(Scan scan, char sign, ReportEvent *event)
         return take_number(&rest, &event->number);
     }
     if (!take(&rest, " m") || !take_number(&rest, &cell) ||
-        cell > NODE_ID_MAX || !take(&rest, ".") ||
+        cell > NODE_ID_SIMULATED_MAX || !take(&rest, ".") ||
         !take_number(&rest, &event->message_number)) {
         return false;
     }
@@ -242,7 +243,7 @@ take_cell(Scan *scan, NodeId *cell)
 {
     uint64_t number;
 
-    if (!take_number(scan, &number) || number > NODE_ID_MAX) {
+    if (!take_number(scan, &number) || number > NODE_ID_SIMULATED_MAX) {
         return false;
     }
     *cell = (NodeId)number;

@@ -109,7 +109,7 @@ parse(const char *text)
     } else if (g_str_has_prefix(event.rest, "to ")) {
         guint64 peer = g_ascii_strtoull(event.rest + 3, &end, 10);
 
-        if (peer <= NODE_ID_MAX && g_str_has_prefix(end, ": ")) {
+        if (peer <= NODE_ID_SIMULATED_MAX && g_str_has_prefix(end, ": ")) {
             line = (ReportLogLine){event.at,
                                    event.sign == '!' ? REPORT_LOG_TROUBLE
                                                      : REPORT_LOG_MESSAGE,
@@ -169,7 +169,8 @@ add_violations(ReportLog *log)
 
         if (JSON_NODE_HOLDS_OBJECT(found)) {
             add(log, json_read_count(found, "at_ns"), REPORT_LOG_VIOLATION,
-                (NodeId)MIN(json_read_count(found, "node"), NODE_ID_MAX),
+                (NodeId)MIN(json_read_count(found, "node"),
+                            NODE_ID_SIMULATED_MAX),
                 json_read_text(found, "message"));
         }
     }

@@ -403,9 +403,9 @@ open_captures(RunFiles *files, const Scenario *scenario,
 static uint8_t *
 host_regions(const Scenario *scenario)
 {
-    uint8_t *regions = g_new0(uint8_t, NODE_ID_MAX + 1);
+    uint8_t *regions = g_new0(uint8_t, NODE_ID_SIMULATED_MAX + 1);
 
-    for (NodeId host = 1; host <= NODE_ID_MAX; host++) {
+    for (NodeId host = 1; host <= NODE_ID_SIMULATED_MAX; host++) {
         regions[host] = region_number(scenario_region(scenario, host));
     }
     return regions;

@@ -441,7 +441,7 @@ read_violation(RunFolder *folder, JsonNode *object)
         uint64_t id = 0;
 
         count_member(first, "node", &id);
-        folder->node = id <= NODE_ID_MAX ? (NodeId)id : 0;
+        folder->node = id <= NODE_ID_SIMULATED_MAX ? (NodeId)id : 0;
         count_member(first, "at_ns", &folder->since);
         folder->check = g_strdup(check);
         folder->message = g_strdup(message);

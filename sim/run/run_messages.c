@@ -33,7 +33,7 @@ struct RunMessages {
     uint64_t keep_until; /* messages with a lower number are kept */
     uint64_t kept, left_out;
     GHashTable *lost; /* hashes of lost pieces, which TCP will send again */
-    bool paused[NODE_ID_MAX + 1];
+    bool paused[NODE_ID_SIMULATED_MAX + 1];
 };
 
 static void add(RunMessages *messages, const Fact *fact, SimTime at);

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "netmodel/topology.h"
+#include "nodes/host/programs.h"
 #include "sim/scenario/plan_read.h"
 #include "sim/scenario/mutation.h"
 #include "sim/scenario/scenario_addresses.h"
@@ -44,6 +45,8 @@ static bool read_rule(ScenarioReader *reader, const Scenario *scenario,
                       const YamlNode *node, void *into);
 static bool read_timed(ScenarioReader *reader, const YamlNode *root,
                        Scenario *scenario);
+#define LINUX_NODES_MAX 1024u
+
 static bool judge(ScenarioReader *reader, const YamlNode *root,
                   const Scenario *scenario);
 static bool judge_core(ScenarioReader *reader, const YamlNode *root,
@@ -417,15 +420,31 @@ judge_hosts(ScenarioReader *reader, const YamlNode *root,
             const Scenario *scenario)
 {
     uint64_t hosts = scenario->node_count;
+    bool has_linux = false, has_raft = false;
+    unsigned most;
 
+    for (unsigned i = 0; i < scenario->group_count; i++) {
+        const char *program = scenario->groups[i].program;
+
+        has_linux |= scenario->groups[i].command.text != NULL;
+        has_raft |= programs_needs_cluster(program) &&
+                    programs_may_run(program, "raft");
+    }
     for (unsigned i = 0; i < scenario->client_group_count; i++) {
         hosts += scenario->clients[i].count;
+        has_linux |= scenario->clients[i].command.text != NULL;
     }
-    if (hosts > NODE_ID_MAX) {
+    if (has_linux && scenario->node_count > LINUX_NODES_MAX) {
+        return scenario_read_fail(reader, scenario_read_find(root, "nodes"),
+                                  "nodes",
+                                  "at most 1024 nodes with Linux programs");
+    }
+    most = has_linux || has_raft ? NODE_ID_MAX : NODE_ID_SIMULATED_MAX;
+    if (hosts > most && hosts > scenario->node_count) {
         g_autofree char *what =
             g_strdup_printf("found %" G_GUINT64_FORMAT " nodes and clients, "
                             "expected at most %u",
-                            hosts, NODE_ID_MAX);
+                            hosts, most);
 
         return scenario_read_refuse(reader, scenario_read_find(root, "clients"),
                                     false, "clients", what);

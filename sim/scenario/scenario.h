@@ -108,6 +108,7 @@ typedef struct ScenarioCommand {
     char *log[SCENARIO_LOG_COUNT]; /* regular expressions */
 } ScenarioCommand;
 
+#define SCENARIO_NODES_MAX    16000u
 #define SCENARIO_GROUPS_MAX   32u /* of nodes */
 #define SCENARIO_PROGRAMS_MAX 8u  /* of upgrades */
 

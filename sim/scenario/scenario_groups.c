@@ -6,8 +6,6 @@
 #include "sim/scenario/scenario_read_private.h"
 #include "sim/scenario/scenario_script.h"
 
-#define NODES_MAX 1024u /* of all groups */
-
 static bool read_groups(ScenarioReader *reader, const YamlNode *root,
                         const YamlNode *list, Scenario *scenario);
 static bool read_group(ScenarioReader *reader, const YamlNode *root,
@@ -198,9 +196,9 @@ add_group(ScenarioReader *reader, const YamlNode *root, Scenario *scenario,
             "found a group of the cluster after one that is outside, expected "
             "the groups of the cluster first");
     }
-    if (scenario->node_count + group->count > NODES_MAX) {
+    if (scenario->node_count + group->count > SCENARIO_NODES_MAX) {
         return scenario_read_fail(reader, own_value(group, "count"), "count",
-                                  "at most 1024 nodes in all groups together");
+                                  "at most 16000 nodes in all groups together");
     }
     group->first = scenario->node_count + 1;
     scenario->node_count += group->count;

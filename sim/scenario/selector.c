@@ -150,7 +150,7 @@ add_term(Selector *selector, const char *word, const Scenario *scenario,
         }
     } else if (g_str_has_prefix(word, SELECTOR_RANDOM_PREFIX)) {
         unsigned most =
-            scenario != NULL ? scenario->cluster_count : NODE_ID_MAX;
+            scenario != NULL ? scenario->cluster_count : NODE_ID_SIMULATED_MAX;
         guint64 count = 0;
 
         if (!g_ascii_string_to_unsigned(word + strlen(SELECTOR_RANDOM_PREFIX),
@@ -291,8 +291,8 @@ parse_group(const char *word, SelectorTerm *term)
     }
     if (colon == NULL) {
         term->kind = SELECTOR_GROUP;
-    } else if (g_ascii_string_to_unsigned(colon + 1, 10, 1, NODE_ID_MAX,
-                                          &number, NULL)) {
+    } else if (g_ascii_string_to_unsigned(
+                   colon + 1, 10, 1, NODE_ID_SIMULATED_MAX, &number, NULL)) {
         term->kind = SELECTOR_NODE;
         term->node = (NodeId)number;
     } else if (strcmp(colon + 1, "one") == 0) {
@@ -453,8 +453,8 @@ parse_node(const char *word, NodeId *node)
 
     if ((word[0] != 'n' && word[0] != 'c') || word[1] == '0' ||
         strlen(word) > 5 ||
-        !g_ascii_string_to_unsigned(word + 1, 10, 1, NODE_ID_MAX, &value,
-                                    NULL)) {
+        !g_ascii_string_to_unsigned(word + 1, 10, 1, NODE_ID_SIMULATED_MAX,
+                                    &value, NULL)) {
         return false;
     }
     *node = (NodeId)value;

@@ -40,7 +40,7 @@ typedef struct Host {
 } Host;
 
 struct HostStates {
-    Host hosts[NODE_ID_MAX + 1];
+    Host hosts[NODE_ID_SIMULATED_MAX + 1];
     uint64_t step;
     HostStateVisit *changed;
     void *user;
@@ -61,7 +61,7 @@ host_of(HostStates *states, NodeId id)
 {
     Host *host = &states->hosts[id];
 
-    g_assert(id <= NODE_ID_MAX);
+    g_assert(id <= NODE_ID_SIMULATED_MAX);
     if (host->by_name == NULL) {
         host->by_name =
             g_hash_table_new_full(g_str_hash, g_str_equal, NULL, value_free);
@@ -416,7 +416,7 @@ host_states_observe(HostStates *states, const Record *record,
 void
 host_states_each(const HostStates *states, HostStateVisit *visit, void *user)
 {
-    for (NodeId id = 0; id <= NODE_ID_MAX; id++) {
+    for (NodeId id = 0; id <= NODE_ID_SIMULATED_MAX; id++) {
         for (GList *at = states->hosts[id].values.head; at; at = at->next) {
             const Value *value = at->data;
 
@@ -441,7 +441,7 @@ host_states_new(void)
 void
 host_states_free(HostStates *states)
 {
-    for (NodeId id = 0; states != NULL && id <= NODE_ID_MAX; id++) {
+    for (NodeId id = 0; states != NULL && id <= NODE_ID_SIMULATED_MAX; id++) {
         g_clear_pointer(&states->hosts[id].by_name, g_hash_table_unref);
         g_clear_pointer(&states->hosts[id].writes, g_array_unref);
         g_clear_pointer(&states->hosts[id].awaited, g_array_unref);

@@ -290,8 +290,9 @@ read_header(TraceReader *reader, GError **error)
     if (!read_bytes(reader, (uint8_t *)reader->scenario, (size_t)size) ||
         !read_varint(reader, &numbers[0]) ||
         !read_varint(reader, &numbers[1]) ||
-        !read_varint(reader, &numbers[2]) || numbers[1] > NODE_ID_MAX ||
-        numbers[2] > NODE_ID_MAX) {
+        !read_varint(reader, &numbers[2]) ||
+        numbers[1] > NODE_ID_SIMULATED_MAX ||
+        numbers[2] > NODE_ID_SIMULATED_MAX) {
         damaged(reader, error);
         return false;
     }
@@ -313,7 +314,7 @@ read_groups(TraceReader *reader)
     uint64_t count, size, members, outside;
     NodeId first = 1;
 
-    if (!read_varint(reader, &count) || count > NODE_ID_MAX) {
+    if (!read_varint(reader, &count) || count > NODE_ID_SIMULATED_MAX) {
         return false;
     }
     reader->groups = g_new0(NodeGroup, count);
@@ -324,7 +325,7 @@ read_groups(TraceReader *reader)
         if (!read_varint(reader, &size) || size > GROUP_NAME_MAX ||
             !read_bytes(reader, (uint8_t *)name, (size_t)size) ||
             strspn(name, G_CSET_a_2_z G_CSET_DIGITS "-_") != size ||
-            !read_varint(reader, &members) || members > NODE_ID_MAX ||
+            !read_varint(reader, &members) || members > NODE_ID_SIMULATED_MAX ||
             !read_varint(reader, &outside)) {
             return false;
         }

@@ -15,8 +15,10 @@
 
 /* Returns true if the command succeeds. */
 static bool
-execute(const char *const *words, struct rusage *usage)
+execute(const char *const *words, Launch *launch)
 {
+    double start = bench_seconds();
+    struct rusage usage = {0};
     int status = -1;
     pid_t child;
 
@@ -24,8 +26,13 @@ execute(const char *const *words, struct rusage *usage)
                      environ) != 0) {
         return false;
     }
-    while (wait4(child, &status, 0, usage) < 0 && errno == EINTR) {
+    while (wait4(child, &status, 0, &usage) < 0 && errno == EINTR) {
     }
+    launch->seconds = bench_seconds() - start;
+    launch->kib = (double)usage.ru_maxrss;
+    launch->cpu_seconds =
+        (double)(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) +
+        (double)(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) / 1e6;
     return status == 0;
 }
 
@@ -60,8 +67,6 @@ launch_run(const char *self, const char *scenario, const char *const *options,
     g_autofree char *out = g_build_filename(folder, "run", NULL);
     const char *words[32] = {program, "run", scenario, "-q", "--out", out};
     const char *const remove[] = {"rm", "-rf", "--", folder, NULL};
-    double start = bench_seconds();
-    struct rusage usage = {0};
     Launch launch = {0};
     unsigned count = 6;
     bool good;
@@ -71,17 +76,24 @@ launch_run(const char *self, const char *scenario, const char *const *options,
         words[count++] = *options++;
     }
     words[count] = bench_tiny() ? tiny : NULL;
-    good = folder != NULL && execute(words, &usage);
-    launch.seconds = bench_seconds() - start;
-    launch.kib = (double)usage.ru_maxrss;
-    launch.cpu_seconds =
-        (double)(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) +
-        (double)(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) / 1e6;
-    good = good && read_result(out, &launch);
-    (void)execute(remove, NULL);
+    good =
+        folder != NULL && execute(words, &launch) && read_result(out, &launch);
+    (void)execute(remove, &(Launch){0});
     if (!good) {
         fprintf(stderr, "%s: %s run %s did not pass\n", self, program,
                 scenario);
+        exit(EXIT_FAILURE);
+    }
+    return launch;
+}
+
+Launch
+launch_shell(const char *script)
+{
+    Launch launch = {0};
+
+    if (!execute((const char *[]){"sh", "-ec", script, NULL}, &launch)) {
+        fprintf(stderr, "'%s' has failed\n", script);
         exit(EXIT_FAILURE);
     }
     return launch;

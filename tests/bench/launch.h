@@ -17,5 +17,7 @@ typedef struct Launch {
  * unless it is NULL. Ends the benchmark if the run does not pass. */
 Launch launch_run(const char *self, const char *scenario,
                   const char *const *options, const char *tiny);
+/* The same for a command of the shell. It measures only time and memory. */
+Launch launch_shell(const char *script);
 
 #endif

@@ -83,6 +83,15 @@ benches += %D%/bench_phold
 %C%_bench_phold_CFLAGS = $(BENCH_CFLAGS)
 %C%_bench_phold_LDADD = $(LIBS_SIM)
 
+benches += %D%/bench_ping
+%C%_bench_ping_SOURCES = %D%/ping.c $(bench_common) $(bench_launch)
+%C%_bench_ping_CFLAGS = $(BENCH_CFLAGS)
+%C%_bench_ping_LDADD = $(LIBS_SIM)
+EXTRA_%C%_bench_ping_DEPENDENCIES = %D%/pinger.so
+TEST_MODULES += %D%/pinger.so
+%D%/pinger.so: %D%/pinger.c
+EXTRA_DIST += %D%/pinger.c %D%/ping.yaml
+
 benches += %D%/bench_placing
 %C%_bench_placing_SOURCES = %D%/placing.c $(bench_common)
 %C%_bench_placing_CFLAGS = $(BENCH_CFLAGS)

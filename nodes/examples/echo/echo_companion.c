@@ -70,7 +70,7 @@ typedef struct Known {
 typedef struct Watcher {
     const NodeWatch *run;
     uint64_t answers;
-    Known nodes[NODE_ID_MAX + 1];
+    Known nodes[NODE_ID_SIMULATED_MAX + 1];
 } Watcher;
 
 static void *

@@ -265,7 +265,6 @@ swim_new(const NodeSetup *setup, const SwimSettings *settings)
     unsigned count =
         MAX(setup->node_count, setup->peers != NULL ? NODE_SET_MAX : 0);
 
-    G_STATIC_ASSERT(SWIM_NODES_MAX <= SWIM_WIRE_UPDATES_MAX);
     g_assert(count <= SWIM_NODES_MAX);
     swim->settings = *settings;
     swim->self = setup->self;

@@ -12,8 +12,8 @@
 #include "nodes/probes.h"
 #include "nodes/membership/swim/swim_settings.h"
 
-/* The most nodes. The whole table has to fit into a datagram. */
-#define SWIM_NODES_MAX 2048u
+/* The most nodes. All their tables together take 8 GB then. */
+#define SWIM_NODES_MAX 8000u
 
 typedef struct Swim Swim;
 
@@ -26,10 +26,18 @@ typedef enum SwimTimer {
     SWIM_TIMER_EXCHANGE,
     SWIM_TIMER_RECONNECT,
     SWIM_TIMER_SUSPICION, /* number: the member */
-    SWIM_TIMER_NACK,      /* number: the node that asked << 32 | its sequence */
+    SWIM_TIMER_NACK,      /* number: the node that asked, and its sequence */
     SWIM_TIMER_LEAVE,
     SWIM_TIMER_RECHECK,
 } SwimTimer;
+
+/* Returns the bits of the sequence in the number of SWIM_TIMER_NACK. Only a
+ * simulation has more nodes, and its sequences stay far smaller. */
+static inline unsigned
+swim_sequence_bits(unsigned node_count)
+{
+    return node_count <= NODE_ID_MAX ? 32 : 31;
+}
 #define SWIM_TIMER_BITS 4
 
 /* @settings are copied; setup->config is not read. */

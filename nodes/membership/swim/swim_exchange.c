@@ -3,17 +3,24 @@
  * gets news that gossip has missed, and how the sides of a partition merge. */
 #include "nodes/membership/swim/swim_private.h"
 
+/* If the table needs several datagrams, only the last one asks for an answer. */
 static void
 send_table(Swim *swim, NodeId to, SwimKind kind)
 {
     SwimUpdate updates[SWIM_WIRE_UPDATES_MAX];
-    SwimMessage message = {.kind = kind, .updates = updates};
+    SwimMessage message = {.kind = SWIM_EXCHANGE_REPLY, .updates = updates};
 
     for (NodeId member = 1; member <= swim->node_count; member++) {
-        if (swim->rows[member].known.state != PROBE_VIEW_UNKNOWN) {
-            updates[message.update_count++] = swim->rows[member].known;
+        if (swim->rows[member].known.state == PROBE_VIEW_UNKNOWN) {
+            continue;
         }
+        if (message.update_count == SWIM_WIRE_UPDATES_MAX) {
+            swim_send(swim, to, &message);
+            message.update_count = 0;
+        }
+        updates[message.update_count++] = swim->rows[member].known;
     }
+    message.kind = kind;
     swim_send(swim, to, &message);
 }
 

@@ -97,16 +97,22 @@ static void
 plan_nack(Swim *swim, NodeId to, uint32_t sequence, SimTime at)
 {
     if (swim->settings.nacks) {
-        swim_timer(swim, SWIM_TIMER_NACK, (uint64_t)to << 32 | sequence, at);
+        swim_timer(swim, SWIM_TIMER_NACK,
+                   (uint64_t)to << swim_sequence_bits(swim->node_count) |
+                       sequence,
+                   at);
     }
 }
 
 void
 swim_probe_nack(Swim *swim, uint64_t number)
 {
+    unsigned bits = swim_sequence_bits(swim->node_count);
+
     swim_gossip_send(
-        swim, (NodeId)(number >> 32),
-        (SwimMessage){.kind = SWIM_NACK, .sequence = (uint32_t)number});
+        swim, (NodeId)(number >> bits),
+        (SwimMessage){.kind = SWIM_NACK,
+                      .sequence = (uint32_t)(number % (1ull << bits))});
 }
 
 static void

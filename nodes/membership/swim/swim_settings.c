@@ -111,13 +111,13 @@ static const struct {
     KEY(rejoin, SWITCH, 0, 0,
         "off: death is final, as in the SWIM paper. A member stops sending "
         "when it learns that it was declared dead."),
-    KEY(acquainted, COUNT, 0, NODE_ID_MAX,
+    KEY(acquainted, COUNT, 0, NODE_ID_SIMULATED_MAX,
         "The nodes up to this one know each other at their first start. The "
         "others join: they ask node 1, and then a random node in each period."),
     KEY(join_interval, DURATION, 0, HOUR,
         "At their first start, these others join one after the other, each "
         "after this time."),
-    KEY(names, COUNT, 0, NODE_ID_MAX,
+    KEY(names, COUNT, 0, NODE_ID_SIMULATED_MAX,
         "Number of different names. With 5, node 6 calls itself member 1, node "
         "7 member 2, and so on. 0: each node has its own name."),
     KEY(reclaim_after, DURATION, 0, 24 * HOUR,

@@ -74,13 +74,13 @@ get_update(Slice bytes, SwimUpdate *update)
 {
     PackedReader reader = packed_reader(bytes);
 
-    update->member = (uint16_t)next(&reader, 1, NODE_ID_MAX);
-    update->address = (uint16_t)next(&reader, 2, NODE_ID_MAX);
+    update->member = (uint16_t)next(&reader, 1, NODE_ID_SIMULATED_MAX);
+    update->address = (uint16_t)next(&reader, 2, NODE_ID_SIMULATED_MAX);
     /* There must be a higher one to refute it with. */
     update->incarnation = next(&reader, 3, UINT32_MAX - 1);
     update->state = (uint16_t)next(&reader, 4, PROBE_VIEW_LEFT);
     update->metadata = next(&reader, 5, UINT32_MAX);
-    update->accuser = (uint16_t)next(&reader, 6, NODE_ID_MAX);
+    update->accuser = (uint16_t)next(&reader, 6, NODE_ID_SIMULATED_MAX);
     if (update->address == 0) {
         update->address = update->member;
     }

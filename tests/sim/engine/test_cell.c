@@ -632,9 +632,9 @@ START_TEST(nonsense_is_death_and_its_machine_resets_the_streams)
     ck_assert_uint_eq(rig_count(rig, "'more'"), 0);
     ck_assert_uint_eq(rig_count(rig, "n2 link n1/1 reset"), 1);
     ck_assert_uint_eq(rig_count(rig, "n1 start"), 1); /* never again */
-    ck_assert(rig->shared.cells[1]->death.died);
-    ck_assert(rig->shared.cells[1]->death.nonsense);
-    ck_assert_uint_gt(strlen(rig->shared.cells[1]->death.text), 5);
+    ck_assert(rig->shared.cells[1]->death->died);
+    ck_assert(rig->shared.cells[1]->death->nonsense);
+    ck_assert_uint_gt(strlen(rig->shared.cells[1]->death->text), 5);
     rig_free(rig);
 }
 END_TEST

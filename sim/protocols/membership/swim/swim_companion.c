@@ -19,7 +19,8 @@ message_words(Channel channel, GString *name, GString *says, bool to_opener,
 
     (void)channel;
     (void)to_opener;
-    if (!swim_wire_decode(slice_of(data, size), NODE_ID_MAX, &message, room)) {
+    if (!swim_wire_decode(slice_of(data, size), NODE_ID_SIMULATED_MAX, &message,
+                          room)) {
         /* Programs of users have this channel, too. */
         trace_words_plain(name, says, data, size);
         return true;

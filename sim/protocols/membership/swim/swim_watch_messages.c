@@ -19,8 +19,10 @@ answer_due(const SwimWatchStep *step)
     const SwimMessage *heard = &step->heard;
 
     if (step->timer == SWIM_TIMER_NACK) {
-        return (Answer){SWIM_NACK, (NodeId)(step->timer_number >> 32),
-                        (uint32_t)step->timer_number, 0};
+        unsigned bits = swim_sequence_bits(step->node_count);
+
+        return (Answer){SWIM_NACK, (NodeId)(step->timer_number >> bits),
+                        (uint32_t)(step->timer_number % (1ull << bits)), 0};
     }
     switch (heard->kind) {
     case SWIM_PING:
@@ -50,9 +52,10 @@ judge_nack_timer(const SwimWatchStep *step)
               : SIM_NEVER;
 
     SWIM_DEMAND(step,
-                swim_watch_deadline(step, SWIM_TIMER_NACK,
-                                    asker << 32 | step->heard.sequence) ==
-                    (settings->nacks ? due : 0),
+                swim_watch_deadline(
+                    step, SWIM_TIMER_NACK,
+                    asker << swim_sequence_bits(step->node_count) |
+                        step->heard.sequence) == (settings->nacks ? due : 0),
                 "swim-answer", "plans its nack for node %" PRIu64 " wrongly",
                 asker);
 }
@@ -308,7 +311,7 @@ swim_watch_messages(SwimWatchStep *step)
     Answer due = answer_due(step);
     SwimUpdate room[SWIM_WIRE_UPDATES_MAX];
     SwimMessage message;
-    unsigned multicasts = 0;
+    unsigned multicasts = 0, rows = 0; /* of a table, in its earlier parts */
 
     if (step->heard.kind == SWIM_PING_REQUEST ||
         (step->heard.kind == SWIM_ACK && due.kind != 0)) {
@@ -340,9 +343,16 @@ swim_watch_messages(SwimWatchStep *step)
         if (!swim_wire_is_exchange(message.kind)) {
             judge_gossip(step, to, &message);
         } else {
-            SWIM_DEMAND(step, message.update_count == step->member->known,
-                        "swim-exchange", "sent %u of the %u rows of its table",
-                        message.update_count, step->member->known);
+            rows += message.update_count;
+            if (message.update_count == SWIM_WIRE_UPDATES_MAX &&
+                message.kind == SWIM_EXCHANGE_REPLY &&
+                rows < step->member->known) {
+                continue;
+            }
+            SWIM_DEMAND(step, rows == step->member->known, "swim-exchange",
+                        "sent %u of the %u rows of its table", rows,
+                        step->member->known);
+            rows = 0;
         }
         if (message.kind == due.kind && to == due.to &&
             message.sequence == due.sequence && message.node == due.node) {

@@ -258,7 +258,8 @@ on_effect(SwimWatchStep *step, Evidence *evidence, const Effect *effect)
     const uint64_t *values = effect->probe.values;
 
     if (effect->kind == EFFECT_TIMER) {
-        uint64_t name = (effect->timer.id >> SWIM_TIMER_BITS) & NODE_ID_MAX;
+        uint64_t name =
+            (effect->timer.id >> SWIM_TIMER_BITS) & NODE_ID_SIMULATED_MAX;
 
         if (effect->timer.id ==
                 swim_watch_timer_id(SWIM_TIMER_SUSPICION, name) &&

@@ -1,0 +1,5 @@
+# For tests/bench/ping.c, which sets the program (pinger.c) and the size.
+
+title: Nodes that ping random peers
+duration: 10 s
+network: {links: delay 1ms 500us}
