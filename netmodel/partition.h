@@ -52,9 +52,9 @@ typedef struct PartitionRule {
 
 typedef struct Partition Partition;
 
-/* Returns a partition of hosts 1 to @host_count, at most NODE_ID_SIMULATED_MAX: the
- * nodes, then the clients. Everybody can talk to everybody. The caller frees
- * it. */
+/* Returns a partition of hosts 1 to @host_count, at most
+ * NODE_ID_SIMULATED_MAX: the nodes, then the clients. Everybody can talk to
+ * everybody. The caller frees it. */
 Partition *partition_new(unsigned host_count);
 void partition_free(Partition *partition);
 

@@ -3,7 +3,7 @@
  * gets news that gossip has missed, and how the sides of a partition merge. */
 #include "nodes/membership/swim/swim_private.h"
 
-/* If the table needs several datagrams, only the last one asks for an answer. */
+/* If the table needs several datagrams, only the last asks for an answer. */
 static void
 send_table(Swim *swim, NodeId to, SwimKind kind)
 {
