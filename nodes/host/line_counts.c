@@ -18,6 +18,7 @@ extern int clang_write_profile(void) __asm__("__llvm_profile_write_file")
     __attribute__((weak));
 
 static GSList *objects; /* of struct link_map */
+static GSList *seen;    /* those, and the ones without counts */
 
 /* Each of these libraries reads a variable for the place of its files. The
  * names are in parts, so that this code does not find itself. */
@@ -50,8 +51,9 @@ line_counts_watch(const char *path)
         return;
     }
     if (dlinfo(handle, RTLD_DI_LINKMAP, (void *)&object) == 0 &&
-        g_slist_find(objects, object) == NULL && has_counts(path)) {
-        objects = g_slist_prepend(objects, object);
+        g_slist_find(seen, object) == NULL) {
+        seen = g_slist_prepend(seen, object);
+        objects = has_counts(path) ? g_slist_prepend(objects, object) : objects;
     }
     dlclose(handle);
 }
@@ -85,6 +87,7 @@ run_destructors(const struct link_map *object)
 void
 line_counts_write(void)
 {
+    g_clear_slist(&seen, NULL);
     for (; objects != NULL; objects = objects->next) {
         run_destructors(objects->data);
     }

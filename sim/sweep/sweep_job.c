@@ -45,8 +45,9 @@
 #define SHARED_LIMIT 10u
 /* One of this many seeds is run twice, and one of PROCESS_ONE_IN of those has
  * its nodes in processes the second time. */
-#define RECHECK_ONE_IN 100u
-#define PROCESS_ONE_IN 10u
+#define RECHECK_ONE_IN    100u
+#define PROCESS_ONE_IN    10u
+#define PROCESS_NODES_MAX 1024u
 /* More seeds than this would not change the pictures of profiles. */
 #define PROFILED_SEEDS 100u
 /* The content of fresh memory the second time. */
@@ -673,7 +674,8 @@ sweep_job_look(SweepWork *work)
     for (unsigned i = 0; i < options->variant_count; i++) {
         Scenario *scenario = first_scenario(work, i + 1);
 
-        own = own || scenario == NULL || has_program_file(scenario);
+        own = own || scenario == NULL || has_program_file(scenario) ||
+              scenario->node_count > PROCESS_NODES_MAX;
         if (scenario != NULL) {
             if (options->against != NULL) {
                 pinned_file_add(options->against, PINNED_WATCHED);

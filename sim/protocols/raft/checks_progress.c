@@ -26,7 +26,7 @@ typedef struct ChecksProgress {
     RaftChecks *raft;
     unsigned node_count;
     Told *told;         /* by node */
-    Belief *beliefs;    /* [leader * (node_count + 1) + follower] */
+    Belief **beliefs;   /* by leader, or NULL; then by follower */
     uint64_t ahead_max; /* entries sent to a follower without acknowledgement */
 } ChecksProgress;
 
@@ -75,7 +75,10 @@ on_match(void *family, NodeId id, const uint64_t *values, uint32_t probe)
     if (peer < 1 || peer > progress->node_count) {
         return;
     }
-    belief = &progress->beliefs[id * (progress->node_count + 1) + peer];
+    if (progress->beliefs[id] == NULL) {
+        progress->beliefs[id] = g_new0(Belief, progress->node_count + 1);
+    }
+    belief = &progress->beliefs[id][peer];
     if (belief->term == term && belief->members == members &&
         match < belief->match &&
         raft_view_states(view, &view->nodes[id], PROBE_RAFT_ROLE)) {
@@ -143,7 +146,7 @@ make(Checks *checks, void *shared)
     progress->raft = shared;
     progress->node_count = width - 1;
     progress->told = g_new0(Told, width);
-    progress->beliefs = g_new0(Belief, (size_t)width * width);
+    progress->beliefs = g_new0(Belief *, width);
     return progress;
 }
 
@@ -153,6 +156,9 @@ destroy(void *family)
     ChecksProgress *progress = family;
 
     g_free(progress->told);
+    for (NodeId id = 0; id <= progress->node_count; id++) {
+        g_free(progress->beliefs[id]);
+    }
     g_free(progress->beliefs);
     g_free(progress);
 }

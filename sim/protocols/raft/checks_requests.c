@@ -27,19 +27,21 @@ typedef struct ChecksRequests {
     Checks *checks;
     RaftChecks *raft;
     unsigned width;
-    Traffic *traffic; /* [from * width + to] */
-    NodeId sender;    /* of all requests of this step */
-    GArray *requests; /* Request */
+    Traffic **traffic; /* by sender, or NULL; then by receiver */
+    NodeId sender;     /* of all requests of this step */
+    GArray *requests;  /* Request */
 } ChecksRequests;
 
 static void
 count(ChecksRequests *requests, const CheckMessage *message)
 {
-    Traffic *traffic =
-        &requests->traffic[message->from * requests->width + message->to];
+    Traffic **row = &requests->traffic[message->from];
+    Traffic *traffic;
     bool connects = message->kind == RAFT_CHECKS_CONNECT;
     SimTime now = checks_now(requests->checks);
 
+    *row = *row ?: g_new0(Traffic, requests->width);
+    traffic = &(*row)[message->to];
     if (now - traffic->since >= STRETCH) {
         *traffic = (Traffic){.since = now};
     }
@@ -113,8 +115,7 @@ make(Checks *checks, void *shared)
     requests->checks = checks;
     requests->raft = shared;
     requests->width = checks_node_count(checks) + 1;
-    requests->traffic =
-        g_new0(Traffic, (size_t)requests->width * requests->width);
+    requests->traffic = g_new0(Traffic *, requests->width);
     requests->requests = g_array_new(FALSE, FALSE, sizeof(Request));
     return requests;
 }
@@ -125,6 +126,9 @@ destroy(void *family)
     ChecksRequests *requests = family;
 
     g_array_free(requests->requests, TRUE);
+    for (unsigned from = 0; from < requests->width; from++) {
+        g_free(requests->traffic[from]);
+    }
     g_free(requests->traffic);
     g_free(requests);
 }

@@ -38,12 +38,14 @@ memory() {
     /usr/bin/python3 -c 'import resource, subprocess, sys
 subprocess.run(sys.argv[1:], check=True)
 print(resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss)' \
-        "$seedbed" run ping.yaml -q --no-out --set nodes.count=2000 "$@"
+        "$seedbed" "${verb:-run}" ping.yaml -q --no-out --set nodes.count=2000 "$@"
 }
 for key in nodes.config.streams=0 nodes.config.streams=1 nodes.uplink=1mbit; do
     short=$(memory --set $key --set duration=3s)
     between 1 "$(memory --set $key --set duration=9s)" $((short * 5 / 4))
 done
+# A sweep repeats its first seed with fresh memory that is not zero, which shows each table of all pairs.
+between 1 "$(verb=sweep memory --seeds 1..1 --set nodes.count=8000 --set duration=300ms)" 500000
 
 expect 0 "$seedbed" run ping.yaml --set nodes.count=16000 --set duration=300ms --trace binary --out most
 expect 0 "$seedbed" replay most
