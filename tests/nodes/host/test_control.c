@@ -66,7 +66,8 @@ add_effects(Effects *fx)
     LinkId stream = link_stream(4095, CHANNEL_MAX, 0xffffff);
 
     effects_send(fx, link_datagram(1), 1, parts, 6)->after = 77;
-    effects_send(fx, link_datagram(NODE_ID_MAX), CHANNEL_MAX, &whole, 1);
+    effects_send(fx, link_datagram(NODE_ID_SIMULATED_MAX), CHANNEL_MAX, &whole,
+                 1);
     effects_send(fx, link_datagram(2), 5, NULL, 0);
     effects_send(fx, stream | LINK_ACCEPTED, 2, parts, 1)->after = UINT64_MAX;
     effects_timer(fx, 0, 0);
@@ -441,7 +442,7 @@ static const struct {
      {.kind = EFFECT_SEND, .channel = 1},
      {0}},
     {"effect 1 (send): a peer out of range",
-     {.kind = EFFECT_SEND, .channel = 1, .link = (uint64_t)4096 << 24},
+     {.kind = EFFECT_SEND, .channel = 1, .link = (uint64_t)16384 << 24},
      {0}},
     {"effect 1 (send): not a link",
      {.kind = EFFECT_SEND, .channel = 1, .link = (1 << 24) + 1},
@@ -634,7 +635,7 @@ START_TEST(test_handshake)
     ControlHello hello = {
         .abi = 1, .capabilities = CONTROL_CAN_RING | CONTROL_CAN_BUG_NAMES};
     ControlSetup setup = {.abi = 1,
-                          .self = NODE_ID_MAX,
+                          .self = NODE_ID_SIMULATED_MAX,
                           .node_count = 5,
                           .config = (char *)"a=b\n",
                           .program = (char *)"echo",
@@ -669,7 +670,7 @@ START_TEST(test_handshake)
         seedbed__control__setup__free_unpacked(raw, NULL);
         ck_assert(control_get_setup(slice_of_wire(&wire), &got_setup, &error));
         ck_assert_int_eq(got_setup.cpu, cpu);
-        ck_assert_uint_eq(got_setup.self, NODE_ID_MAX);
+        ck_assert_uint_eq(got_setup.self, NODE_ID_SIMULATED_MAX);
         ck_assert_uint_eq(got_setup.node_count, 5);
         ck_assert_str_eq(got_setup.config, "a=b\n");
         ck_assert_str_eq(got_setup.program, "echo");

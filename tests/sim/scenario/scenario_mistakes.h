@@ -15,9 +15,9 @@ static const struct {
      "x.yaml:2:10: nodes.count: found \"many\", expected a whole number such "
      "as 5"},
     {"nodes:\n  count: 0\n", NULL,
-     "x.yaml:2:10: nodes.count: found \"0\", expected 1..1024"},
+     "x.yaml:2:10: nodes.count: found \"0\", expected 1..16000"},
     {"nodes:\n  count: 2000\n", NULL,
-     "x.yaml:2:10: nodes.count: found \"2000\", expected 1..1024"},
+     "x.yaml:2:10: nodes.count: found \"2000\", expected 1..16000"},
     {"nodes:\n  count: -1\n", NULL,
      "x.yaml:2:10: nodes.count: found \"-1\", expected a whole number such as "
      "5"},
