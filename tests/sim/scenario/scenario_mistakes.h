@@ -16,8 +16,8 @@ static const struct {
      "as 5"},
     {"nodes:\n  count: 0\n", NULL,
      "x.yaml:2:10: nodes.count: found \"0\", expected 1..16000"},
-    {"nodes:\n  count: 2000\n", NULL,
-     "x.yaml:2:10: nodes.count: found \"2000\", expected 1..16000"},
+    {"nodes:\n  count: 20000\n", NULL,
+     "x.yaml:2:10: nodes.count: found \"20000\", expected 1..16000"},
     {"nodes:\n  count: -1\n", NULL,
      "x.yaml:2:10: nodes.count: found \"-1\", expected a whole number such as "
      "5"},
@@ -42,7 +42,7 @@ static const struct {
      "duration such as \"30 s\" (ns us ms s min h d)"},
     {"nodes:\n  count: 1000000000000000000000000\n", NULL,
      "x.yaml:2:10: nodes.count: found \"1000000000000000000000000\", expected "
-     "1..1024"},
+     "1..16000"},
     {"nodes:\n  memory: 99999999999999999999 GiB\n", NULL,
      "x.yaml:2:11: nodes.memory: found \"99999999999999999999 GiB\", expected "
      "0 B..1048576 TiB"},
