@@ -862,7 +862,8 @@ test_output_end(TestOutput *output)
     read_packages(output, true);
     /* Without `go test` around it, no line ends a test that has timed out. */
     if (output->framework == GO && output->running != NULL &&
-        g_str_has_prefix(output->last_words ?: "", "panic: test timed out")) {
+        output->last_words != NULL &&
+        g_str_has_prefix(output->last_words, "panic: test timed out")) {
         add_case(output, output->running, TEST_FAILED, output->last_words,
                  output->line_at);
     }
