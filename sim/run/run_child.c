@@ -5,6 +5,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/resource.h>
 
 #include "sim/carriers/death_cause.h"
 #include "sim/carriers/diversion.h"
@@ -126,6 +127,14 @@ look_again(RunBody *work, RunOptions *options, const RunResult *first,
     return status;
 }
 
+static bool
+has_address_limit(void)
+{
+    struct rlimit limit;
+
+    return getrlimit(RLIMIT_AS, &limit) == 0 && limit.rlim_cur != RLIM_INFINITY;
+}
+
 /* Runs in a child process. If a node crashes that process, repeats the run, so
  * that the folder shows everything up to the fatal input. */
 static int
@@ -173,8 +182,11 @@ look(RunBody *work, RunOptions *options, Area *area, GError **error)
                         report.death.signal);
             return RUN_INTERNAL;
         }
-        if (death_cause_is_memory(&report.death) && options->workers > 1) {
-            options->workers = 1; /* each thread reserves a heap of its own */
+        /* Each thread reserves a heap and a stack of its own. A thread that
+         * finds no room may die before it can say why. */
+        if (options->workers > 1 &&
+            (death_cause_is_memory(&report.death) || has_address_limit())) {
+            options->workers = 1;
             continue;
         }
         if (!run_death_is_crash(&report) || work->fatal_node != 0 ||

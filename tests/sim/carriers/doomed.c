@@ -85,6 +85,19 @@ plain_kill(void)
     raise(SIGKILL);
 }
 
+/* Dies without a word, but only if the process has other threads. */
+static void
+crowded(void)
+{
+    g_autofree char *status = NULL;
+
+    g_file_get_contents("/proc/self/status", &status, NULL, NULL);
+    if (strstr(status, "\nThreads:\t1\n") == NULL) {
+        signal(SIGSEGV, SIG_DFL);
+        raise(SIGSEGV);
+    }
+}
+
 static void
 first_sum(void)
 {
@@ -119,7 +132,8 @@ static const End ends[] = {
     {END(glib_loop)},    {END(crumb_loop)},  {END(null_loop)},
     {END(assert_loop)},  {END(absurd_size)}, {END(plain_abort)},
     {END(counted_kill)}, {END(plain_kill)},  {END(first_sum)},
-    {END(second_sum)},   {END(first_copy)},  {END(second_copy)}};
+    {END(second_sum)},   {END(first_copy)},  {END(second_copy)},
+    {END(crowded)}};
 
 static void *
 make(const NodeSetup *setup, char *error, size_t error_size)

@@ -63,6 +63,10 @@ done
 # The threads do not fit, and a run without them does.
 expect 0 env SEEDBED_ALL_WORKERS=1 prlimit --as=200000000 "$seedbed" run plain.yaml \
     --no-out --set nodes.count=64 --workers 64
+# A thread may die of the limit without a report. Without a limit, such a death is a finding.
+set -- "$seedbed" run plain.yaml --no-out --set nodes.config.end=crowded --workers 2
+expect 0 env SEEDBED_ALL_WORKERS=1 prlimit --as=2000000000 "$@"
+expect 1 env SEEDBED_ALL_WORKERS=1 "$@"
 
 # The command itself lacks memory. An input beyond the limit is not read.
 truncate -s 256M jobs.csv
