@@ -14,6 +14,7 @@
 #include "sim/linux_util/file_cache.h"
 #include "sim/run/run_interrupt.h"
 #include "sim/scenario/catalogue.h"
+#include "sim/util/real_clock.h"
 #include "sim/util/shell_word.h"
 #include "sim/util/whole_dir.h"
 
@@ -21,7 +22,7 @@
 /* The exit status of timeout(1), for a program that does not end. */
 #define STATUS_ENDLESS 124
 /* Failed tests run alone for a quarter of the sweep's time, or for this. */
-#define ALONE_LEAST ((int64_t)5 * G_USEC_PER_SEC)
+#define ALONE_LEAST ((uint64_t)(5 * SIM_S))
 
 typedef struct Exec {
     ExecGiven given;
@@ -247,7 +248,7 @@ sweep(const Exec *exec)
     g_auto(GStrv) sets = exec_suite_sets(exec->suite, NULL);
     g_autofree char *folder = folder_of(exec, "sweep");
     g_autofree char *alone = folder_of(exec, "alone");
-    int64_t began = g_get_monotonic_time();
+    uint64_t began = real_clock_now();
     int status;
 
     add_option(builder, "sweep", exec->scenario);
@@ -263,9 +264,8 @@ sweep(const Exec *exec)
     g_strv_builder_add(builder, "--restart");
     status = call(cmd_sweep, builder);
     if (status == RUN_VIOLATED) {
-        exec_alone_print(
-            exec->suite, exec->scenario, folder, alone,
-            MAX((g_get_monotonic_time() - began) / 4, ALONE_LEAST));
+        exec_alone_print(exec->suite, exec->scenario, folder, alone,
+                         MAX((real_clock_now() - began) / 4, ALONE_LEAST));
     }
     return status;
 }

@@ -9,7 +9,8 @@
 #include "sim/checks/properties.h"
 #include "sim/run/run.h"
 #include "sim/run/run_interrupt.h"
-#include "sim/sweep/database/results_private.h"
+#include "sim/sweep/database/results.h"
+#include "sim/util/real_clock.h"
 #include "sim/util/shell_word.h"
 
 typedef enum Runner { RUNNER_GO, RUNNER_RUST, RUNNER_GOOGLE } Runner;
@@ -69,29 +70,27 @@ failed_tests(const char *folder)
     g_autofree char *path = g_build_filename(folder, RESULTS_FILE, NULL);
     g_autoptr(GStrvBuilder) names = g_strv_builder_new();
     Results *results = results_open(path, false, NULL);
-    sqlite3_stmt *rows =
-        results == NULL
-            ? NULL
-            : results_prepare(results,
-                              "SELECT name FROM properties WHERE kind = 'test'"
-                              "  AND failed > 0 ORDER BY failed DESC, name",
-                              NULL);
+    g_autoptr(GArray) all = NULL;
 
-    while (rows != NULL && sqlite3_step(rows) == SQLITE_ROW) {
-        g_strv_builder_add(names, results_column(rows, 0));
-    }
     if (results != NULL) {
-        (void)results_end(results, rows, NULL);
+        all = results_properties(results, NULL);
         results_close(results);
+    }
+    for (unsigned i = 0; all != NULL && i < all->len; i++) {
+        const Property *one = &g_array_index(all, Property, i);
+
+        if (strcmp(one->kind, PROPERTIES_TEST) == 0 && one->failed > 0) {
+            g_strv_builder_add(names, one->name);
+        }
     }
     return g_strv_builder_end(names);
 }
 
-/* Tries seeds until the real time @until. Returns false if @runner does not run
- * @test alone. */
+/* Tries seeds until real_clock_used() is @until. Returns false if @runner does
+ * not run @test alone. */
 static bool
 search(const ExecSuite *suite, RunOptions options, Runner runner,
-       const char *test, const char *out, int64_t until)
+       const char *test, const char *out, uint64_t until)
 {
     g_auto(GStrv) filter = filter_of(runner, test);
     g_auto(GStrv) sets = exec_suite_sets(suite, filter);
@@ -113,7 +112,7 @@ search(const ExecSuite *suite, RunOptions options, Runner runner,
     if (outcome == NOT_ALONE) {
         return false;
     }
-    while (outcome != FAILS && g_get_monotonic_time() < until &&
+    while (outcome != FAILS && real_clock_used() < until &&
            run_interrupt_signal == 0) {
         options.seed++;
         outcome = try_seed(&options, test);
@@ -138,11 +137,11 @@ search(const ExecSuite *suite, RunOptions options, Runner runner,
 
 void
 exec_alone_print(const ExecSuite *suite, const char *scenario,
-                 const char *folder, const char *out, int64_t budget)
+                 const char *folder, const char *out, uint64_t budget)
 {
     g_auto(GStrv) tests = failed_tests(folder);
     unsigned count = g_strv_length(tests);
-    int64_t deadline = g_get_monotonic_time() + budget;
+    uint64_t deadline = real_clock_used() + budget;
     Runner first = RUNNER_GO, last = RUNNER_GOOGLE;
     RunOptions options;
 
@@ -151,7 +150,7 @@ exec_alone_print(const ExecSuite *suite, const char *scenario,
     options.no_folder = true;
     run_interrupt_catch();
     for (unsigned i = 0; i < count && run_interrupt_signal == 0; i++) {
-        int64_t now = g_get_monotonic_time();
+        uint64_t now = MIN(real_clock_used(), deadline);
 
         /* The first test that runs alone shows which runner it is. */
         for (Runner one = first; one <= last; one++) {

@@ -8,8 +8,8 @@
 
 /* Prints a line about each test that has failed in the sweep in @folder. A run
  * in which it fails alone gets a folder below @out. All tests together take
- * about @budget microseconds. */
+ * about @budget nanoseconds of CPU time. */
 void exec_alone_print(const ExecSuite *suite, const char *scenario,
-                      const char *folder, const char *out, int64_t budget);
+                      const char *folder, const char *out, uint64_t budget);
 
 #endif

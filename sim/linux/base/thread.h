@@ -216,6 +216,7 @@ typedef struct Thread {
     int call_error;   /* that a fault has given to its current call, or 0 */
     const char *call; /* the name of its current or last system call, or NULL */
     uint64_t calls;   /* the number of its system calls */
+    SimTime credit;   /* sleep that shortens its waits for a CPU */
     uint32_t futex_bits;
     FutexKey futex;
     struct Ready *ready; /* NULL unless the scheduler may choose it */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A wait depends only on the fault's salt, the thread, and the number of its
- * call. So a shorter fault has the same waits as far as the run is the same. */
+/* A wait depends only on the fault's salt, the thread, its sleeps, and the
+ * number of its call. So a shorter fault has the same waits as far as the run
+ * is the same. */
 #include "sim/linux/kernel/starve.h"
 
 #include "sim/linux/kernel/inspect.h"
@@ -16,6 +17,10 @@
 /* At other calls and at readings of a clock, it is preempted this much more
  * rarely. */
 #define PREEMPTED_SHIFT 4u
+/* Linux's scheduler is fair: a thread that has slept gets a CPU before those
+ * that have run. So sleep counts as waiting, for at most so many of the longest
+ * waits. */
+#define CREDIT_WAITS 2u
 /* Only waits so near to the fault's end get the name of their function. A
  * shrunk fault ends right after the wait that matters. */
 #define NAMED_TIME SIM_MS
@@ -32,6 +37,18 @@ period(bool has_slept)
                      (has_slept ? 0 : PREEMPTED_SHIFT);
 
     return (uint64_t)1 << shift;
+}
+
+/* Only sleep during the fault counts. */
+static void
+add_credit(Thread *thread, SimTime slept)
+{
+    SimTime most = CREDIT_WAITS * order.time;
+
+    thread->credit += slept < border_now - began ? slept : border_now - began;
+    if (thread->credit > most) {
+        thread->credit = most;
+    }
 }
 
 bool
@@ -57,7 +74,7 @@ starve_input(const Input *input)
 }
 
 void
-starve_after_call(bool has_slept)
+starve_after_call(bool has_slept, SimTime took)
 {
     Thread *self = thread_current;
     bool has_read = vdso_readings_left == 0;
@@ -70,6 +87,9 @@ starve_after_call(bool has_slept)
     if (order.line == 0) {
         return;
     }
+    if (has_slept) {
+        add_credit(self, took);
+    }
     dice_block(order.salt, (uint64_t)self->id, self->calls, luck);
     if (has_read) {
         vdso_readings_left = 1 + luck[0] % (2 * period(false));
@@ -81,6 +101,12 @@ starve_after_call(bool has_slept)
     most = order.time >> (order.salt % LIMITS + luck[1] % OCTAVES);
     time = most - luck[1] / OCTAVES % (most / 2 + 1);
     assert(time <= order.time);
+    if (self->credit >= time) {
+        self->credit -= time;
+        return;
+    }
+    time -= self->credit;
+    self->credit = 0;
     if (order.lasts != 0 && border_now - began + NAMED_TIME >= order.lasts) {
         function = inspect_caller();
     }

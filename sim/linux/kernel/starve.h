@@ -9,7 +9,8 @@
 /* Call it with each input. Returns true if the input was only for this
  * fault. */
 bool starve_input(const Input *input);
-/* Call it after each system call. May wait. */
-void starve_after_call(bool has_slept);
+/* Call it after each system call, with the time that the call @took. May
+ * wait. */
+void starve_after_call(bool has_slept, SimTime took);
 
 #endif

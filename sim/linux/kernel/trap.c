@@ -261,11 +261,12 @@ enter(void)
         polling_preempt(BURST_SLICE_TIME);
     } else if (cause.si_signo == SIGSYS) {
         long waits = thread_current->waits;
+        SimTime began = border_now;
 
         call = cause.si_syscall;
         readings = vdso_rest();
         call = answer(call, readings) ? call : -1;
-        starve_after_call(thread_current->waits != waits);
+        starve_after_call(thread_current->waits != waits, border_now - began);
     } else if (stall_hit(&cause)) {
         leave(call); /* only the stall itself may let other threads run */
     } else if (!emulation_run(&cause)) {

@@ -10,6 +10,6 @@ clients:
     cpus: 4
     log: {ignore: "^"} # the suite judges its own panics and crashes
     tests: {tolerate: none, by_status: true}
-faults:
-  timed: [{at: 0 s, kind: starve, nodes: tests, amount: 500 ms, for: 30 min}]
+faults: # the program starts at 100 s
+  timed: [{at: 100 s, kind: starve, nodes: tests, amount: 500 ms, for: 30 min}]
 end_when: [clients]

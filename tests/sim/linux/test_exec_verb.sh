@@ -68,14 +68,14 @@ expect 0 "$seedbed" exec ../one/suite
 for place in one other; do
     expect 1 "$seedbed" exec --seeds 1..150 -o ../$place/out ../$place/suite
     says '^  test: hasty: .*too late$'
-    says_not 'test: calm: '
+    says_not 'test: (calm|rested): '
     says '^hasty also fails alone, with --seed [0-9]+ and the arguments --exact hasty$'
     grep '"digest"' ../$place/out/*/alone/hasty/run.json >../$place/digest
 done
 cmp -s ../one/digest ../other/digest || fail "the digest depends on the path"
 seed=$(sed -n 's/.*alone, with --seed \([0-9]*\) .*/\1/p' ../stdout)
 expect 101 "$seedbed" exec --seed "$seed" -o ../out ../one/suite --exact hasty
-expect 0 "$seedbed" exec --seeds 1..150 --wait 2ms -o ../out ../one/suite
+expect 0 "$seedbed" exec --seeds 1..150 --wait 500us -o ../out ../one/suite
 alone=$(echo ../other/out/*/alone/hasty)
 rm ../other/suite
 expect 1 "$seedbed" replay "$alone"
