@@ -281,7 +281,7 @@ expect 1 "$seedbed" run swim.yaml --no-out --bug swim-never-merges \
 says '^  member [12] +runs, but is (falsely )?dead for n[12]'
 expect 1 "$seedbed" run tasks.yaml --no-out --bug clock-behind-leads --set 'expect={liveness: {within: 10 s, lasting: true}}' \
     --set 'nodes={count: 3, program: cluster, config: {founders: 3}}' \
-    --set 'clients=[{program: cluster-tasks, start: 5 s, think: 5 s, config: {tasks: 1, recurring: 100%}}, {program: kv, think: 1 s}]' \
+    --set 'clients=[{program: cluster-tasks, think: 5 s, config: {tasks: 1, recurring: 100%}}, {program: kv, think: 1 s}]' \
     --set 'faults.timed=[{at: 3 s, kind: clock-step, nodes: leader, amount: -1 h}, {at: 4 s, kind: heal-core, nodes: followers}]'
 says '^  cron [0-9]+ +is overdue'
 says '^  needs +fault 1 \(clock-step'
