@@ -248,7 +248,7 @@ sweep(const Exec *exec)
     g_auto(GStrv) sets = exec_suite_sets(exec->suite, NULL);
     g_autofree char *folder = folder_of(exec, "sweep");
     g_autofree char *alone = folder_of(exec, "alone");
-    uint64_t began = real_clock_now();
+    uint64_t began = real_clock_now(), used = real_clock_used();
     int status;
 
     add_option(builder, "sweep", exec->scenario);
@@ -264,8 +264,10 @@ sweep(const Exec *exec)
     g_strv_builder_add(builder, "--restart");
     status = call(cmd_sweep, builder);
     if (status == RUN_VIOLATED) {
+        uint64_t took = MIN(real_clock_now() - began, real_clock_used() - used);
+
         exec_alone_print(exec->suite, exec->scenario, folder, alone,
-                         MAX((real_clock_now() - began) / 4, ALONE_LEAST));
+                         MAX(took / 4, ALONE_LEAST));
     }
     return status;
 }
