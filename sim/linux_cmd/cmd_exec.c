@@ -14,6 +14,7 @@
 #include "sim/linux_util/file_cache.h"
 #include "sim/run/run_interrupt.h"
 #include "sim/scenario/catalogue.h"
+#include "sim/sweep/sweep.h"
 #include "sim/util/real_clock.h"
 #include "sim/util/shell_word.h"
 #include "sim/util/whole_dir.h"
@@ -263,7 +264,7 @@ sweep(const Exec *exec)
     }
     g_strv_builder_add(builder, "--restart");
     status = call(cmd_sweep, builder);
-    if (status == RUN_VIOLATED) {
+    if (status == RUN_VIOLATED && !sweep_was_interrupted()) {
         uint64_t took = MIN(real_clock_now() - began, real_clock_used() - used);
 
         exec_alone_print(exec->suite, exec->scenario, folder, alone,

@@ -27,7 +27,8 @@
 /* So many of the most frequent kinds of failure also run without faults. */
 #define BASELINES_MAX 10u
 
-static volatile sig_atomic_t interrupts;
+static volatile sig_atomic_t interrupts; /* some phases count anew */
+static volatile sig_atomic_t was_interrupted;
 
 static bool load(Sweep *sweep, GError **error);
 static int try_variants(Sweep *sweep, GError **error);
@@ -368,6 +369,13 @@ on_interrupt(int number)
 {
     (void)number;
     interrupts++;
+    was_interrupted = true;
+}
+
+bool
+sweep_was_interrupted(void)
+{
+    return was_interrupted;
 }
 
 /* Returns true if one more seed and the capsules would end more than a tenth

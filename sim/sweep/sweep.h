@@ -98,6 +98,8 @@ typedef struct SweepOutcome {
  * line. */
 int sweep_run(const SweepOptions *options, SweepOutcome *outcome,
               GError **error);
+/* Returns true if SIGINT or SIGTERM came during a sweep. */
+bool sweep_was_interrupted(void);
 
 /* Shows the @progress of SweepOptions.test. Returns false if that must stop. */
 bool sweep_goes_on(Sweep *sweep, const char *progress);

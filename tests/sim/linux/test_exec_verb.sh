@@ -76,6 +76,13 @@ cmp -s ../one/digest ../other/digest || fail "the digest depends on the path"
 seed=$(sed -n 's/.*alone, with --seed \([0-9]*\) .*/\1/p' ../stdout)
 expect 101 "$seedbed" exec --seed "$seed" -o ../out ../one/suite --exact hasty
 expect 0 "$seedbed" exec --seeds 1..150 --wait 500us -o ../out ../one/suite
+# After an interrupt, no test runs alone.
+"$seedbed" exec --seeds 1..100000 -j1 -o ../stopped ../one/suite >../stdout 2>../stderr &
+wait_until sh -c 'ls ../stopped/*/sweep/failures/*/run.json >/dev/null 2>&1'
+kill -TERM $!
+wait $! && fail "an interrupted sweep passes"
+says '^  interrupted'
+says_not 'fails? alone'
 alone=$(echo ../other/out/*/alone/hasty)
 rm ../other/suite
 expect 1 "$seedbed" replay "$alone"
