@@ -5,30 +5,44 @@
 #include <glib.h>
 #include <string.h>
 
-/* Returns false if the line has no name. The values of one name are joined. */
+/* Returns false if the line has no name. The values of one name are joined. A
+ * line that begins with a blank continues the last one (section 5.2), whose
+ * name is kept at index 1 of the table. */
 static bool
 add_header(lua_State *lua, const char *line, const char *end)
 {
-    const char *value = memchr(line, ':', (size_t)(end - line));
+    bool folded = *line == ' ' || *line == '\t';
+    const char *value = folded ? line : memchr(line, ':', (size_t)(end - line));
     luaL_Buffer name;
     int pieces = 1;
 
-    if (value == NULL || value == line) {
+    if (!folded && (value == NULL || value == line)) {
         return false;
     }
-    luaL_buffinit(lua, &name);
-    for (; line < value; line++) {
-        luaL_addchar(&name, g_ascii_tolower(*line));
+    if (!folded) {
+        luaL_buffinit(lua, &name);
+        for (; line < value; line++) {
+            luaL_addchar(&name, g_ascii_tolower(*line));
+        }
+        luaL_pushresult(&name);
+        lua_rawseti(lua, 1, 1);
     }
-    luaL_pushresult(&name);
+    if (lua_rawgeti(lua, 1, 1) == LUA_TNIL) {
+        return false;
+    }
     do {
         value++;
     } while (value < end && (g_ascii_isspace(*value) || *value == '\v'));
+    while (end > value && g_ascii_isspace(end[-1])) {
+        end--;
+    }
     lua_pushvalue(lua, -1);
     if (lua_rawget(lua, 1) == LUA_TNIL) {
         lua_pop(lua, 1);
     } else {
-        lua_pushliteral(lua, ", ");
+        bool joins = lua_rawlen(lua, -1) > 0 && value < end;
+
+        lua_pushstring(lua, !folded ? ", " : joins ? " " : "");
         pieces = 3;
     }
     lua_pushlstring(lua, value, (size_t)(end - value));

@@ -30,26 +30,36 @@ local function take_headers(stream, deadline)
     local _, why = core.read_parsed(stream, math.max(deadline - now(), 0), parse)
     if why or state == "damaged" then error({why or state}) end
   until state
+  headers[1] = nil -- the name of the last line, for parse_headers
   return headers
 end
 
+-- Returns true if the header Connection, which may be nil, has the option close.
+local function closes(connection)
+  return ("," .. (connection or "") .. ","):lower():find(",%s*close%s*,") ~= nil
+end
+
+-- Also returns true if only the end of the connection has ended the body (section 6.3).
 local function take_body(stream, headers, deadline)
-  local pieces = {}
-  if (headers["transfer-encoding"] or ""):lower():find("chunked$") then
+  local pieces, coding, length = {}, headers["transfer-encoding"], headers["content-length"]
+  if (coding or ""):lower():find("%f[^\0, \t]chunked$") then
     repeat
-      local digits = take(stream, "line", deadline):match("^%x+")
-      local size = tonumber(digits or error({"damaged"}), 16)
+      local digits = (take(stream, "line", deadline) .. ";"):match("^0*(%x+)%s*;")
+      local size = digits and #digits < 9 and tonumber(digits, 16) or error({"damaged"})
       pieces[#pieces + 1] = take(stream, size, deadline)
-      take_headers(stream, deadline) -- an empty line, or the trailer
+      if size > 0 and take(stream, "line", deadline) ~= "" then error({"damaged"}) end
     until size == 0
-  elseif headers["content-length"] then
-    local digits = headers["content-length"]:match("^%d+") or error({"damaged"})
+    take_headers(stream, deadline) -- the trailer
+  elseif length and not coding then
+    local digits = length:match("^%d+") -- The same number may be repeated.
+    if not digits or (length .. ","):gsub(digits .. "%s*,%s*", "") ~= "" then error({"damaged"}) end
     return take(stream, math.tointeger(digits) or error({"damaged"}), deadline)
   else
     repeat
       local piece, why = stream:read(nil, math.max(deadline - now(), 0))
       pieces[#pieces + 1] = piece or why == "closed" and "" or error({why})
     until not piece
+    return table.concat(pieces), true
   end
   return table.concat(pieces)
 end
@@ -63,13 +73,13 @@ local function take_answer(stream, deadline, method)
     return take_answer(stream, deadline, method)
   end
   local empty = method == "HEAD" or status == 101 or status == 204 or status == 304
-  local answer = {status = status, headers = headers,
-                  body = empty and "" or take_body(stream, headers, deadline)}
+  local answer = {status = status, headers = headers, body = ""}
+  if not empty then answer.body, answer.unframed = take_body(stream, headers, deadline) end
   if (headers["content-type"] or ""):find("json") then
     local good, value = pcall(json.decode, answer.body)
     if good then answer.json = value end
   end
-  if version == "0" or (headers.connection or ""):lower():find("close") then
+  if version == "0" or closes(headers.connection) or headers["transfer-encoding"] and headers["content-length"] then
     stream:close()
   end
   return answer
@@ -97,7 +107,7 @@ local function compose(node, method, path, body, options)
   for name, value in pairs(headers) do
     lines[#lines + 1] = name .. ": " .. value .. "\r\n"
   end
-  return table.concat(lines) .. "\r\n" .. (body or "")
+  return table.concat(lines) .. "\r\n" .. (body or ""), closes(headers.connection)
 end
 
 local function reuse(node)
@@ -118,8 +128,8 @@ function http.request(node, method, path, body, options)
   local function fail(text, why)
     error(("%s %s: " .. text):format(method, path:sub(1, 60), node, why), 0)
   end
-  local bytes = compose(node, method, path, body, options)
-  local stream, why = reuse(node)
+  local bytes, alone = compose(node, method, path, body, options)
+  local stream, why = not alone and reuse(node) or nil, nil
   local reused = stream ~= nil
   if not stream then
     stream, why = connect(node, deadline - now(), http.CHANNEL)
@@ -142,7 +152,7 @@ function http.request(node, method, path, body, options)
     fail("timeout: no answer from node %s (%s); it may have happened", why)
   elseif answer.status == 101 then
     answer.stream = stream
-  elseif stream.state == "open" then
+  elseif stream.state == "open" and not alone then -- section 9.6
     stream.used = now()
     table.insert(idle[node], stream)
   else

@@ -37,7 +37,7 @@ clients:
       assert(http.get(1, "/chunks").json.a == 1)
       assert(http.request(1, "HEAD", "/head").body == "")
       local headers = http.get(1, "/lines").headers
-      assert(headers.a == "1, 2:3 " and headers.b == "")
+      assert(headers.a == "1, 2:3" and headers.b == "")
       assert(http.get(1, "/fresh").status == 204)
       assert(select(2, pcall(http.post, 1, "/fresh")):find(": timeout: .*closed"))
       local answer = http.get(1, "/rest")
@@ -50,6 +50,47 @@ clients:
 expect: {criteria: [connections <= 6]}
 END
 expect 0 "$seedbed" run answers.yaml --no-out
+
+# The framing of RFC 9112. A request brings the answer that it wants.
+cat >framing.yaml <<'END'
+duration: 5 s
+network: {stream: {read: 9 B}}
+nodes:
+  count: 1
+  script: |
+    listen(function(stream)
+      local used = 0
+      for line in function() return stream:read("line") end do
+        local wanted = line:match("^GET /(%x+)")
+        used = used + (wanted and 1 or 0)
+        if wanted then
+          wanted = wanted:gsub("..", function(pair) return string.char(tonumber(pair, 16)) end)
+          stream:write("HTTP/1.1 200 OK\r\nUsed: " .. used .. "\r\n" .. wanted:gsub("|", "\r\n"))
+          if wanted:find("end$") then return end
+        end
+      end
+    end, 11)
+clients:
+  - script: |
+      local function get(text, headers)
+        return require("http").get(1, "/" .. require("seedbed.bytes").hex(text), {headers = headers})
+      end
+      local empty = "Content-Length: 0||"
+      local headers = get("A: 1| 2: 3|\t4|B:| 5|" .. empty).headers
+      assert(headers.a == "1 2: 3 4" and headers.b == "5" and not headers[1])
+      assert(get(empty, {Connection = "TE, Close"}).headers.used == "1")
+      assert(get("Connection: x-closed|" .. empty).headers.used == "2")
+      assert(get("Content-Length: 2|Content-Length: 2||ab").headers.used == "3")
+      assert(get("Transfer-Encoding: Chunked |Content-Length: 1||02 ;a|ab|0||").body == "ab")
+      local answer = get("Transfer-Encoding: unchunked|Content-Length: 1||the end")
+      assert(answer.body == "the end" and answer.unframed and answer.headers.used == "1")
+      local chunked = "Transfer-Encoding: chunked||"
+      for _, wrong in ipairs{"Content-Length: 1, 11||ab", "Content-Length: 1x||a", chunked .. "1|ab: c||0||",
+                             chunked .. "1x|a|0||", chunked .. "10000000000000001|a|0||"} do
+        assert(tostring(select(2, pcall(get, wrong))):find(": timeout: .*damaged"), wrong)
+      end
+END
+expect 0 "$seedbed" run framing.yaml --no-out
 
 expect 0 "$seedbed" run "$srcdir/tests/nodes/web/broker-http.yaml" --out broker --trace text
 grep -q ' http 2 > .*: GET /health?a HTTP/1.1' broker/trace.txt ||
