@@ -74,11 +74,21 @@ pack(const char *path, bool images, const char *file, const char *into)
         command_complain("pack", "%s", error->message);
         return false;
     }
-    name_secrets(file, SECRET_IN_TEXT,
-                 no_secrets ? "lacks secrets; a replay needs the variables"
-                            : "holds secrets (see --no-secrets)");
+    name_secrets(
+        file, SECRET_IN_TEXT,
+        no_secrets
+            ? "lacks the secrets that were found; a replay needs the variables"
+            : "holds secrets (see --no-secrets)");
     name_secrets(file, SECRET_STAYS,
                  "holds secrets that are common words or in binary files");
+    for (char **at = scenario_secrets_declared; at && *at; at++) {
+        if (no_secrets && strchr(*at, '=')[1] == '\0') {
+            command_complain("pack",
+                             "warning: %s was not searched for the secret "
+                             "%.*s, because that variable is unset",
+                             file, (int)strcspn(*at, "="), *at);
+        }
+    }
     if (no_secrets && folder->scenario_edited) {
         command_complain("pack",
                          "warning: %s may hold secrets, because scenario.yaml "
@@ -112,7 +122,7 @@ cmd_pack(int argc, char **argv)
         {"images", 0, 0, G_OPTION_ARG_NONE, &images,
          "also pack the container images", NULL},
         {"no-secrets", 0, 0, G_OPTION_ARG_NONE, &no_secrets,
-         "leave secrets out; a replay takes them from variables", NULL},
+         "leave out known secrets; a replay takes them from variables", NULL},
         {"out", 'o', 0, G_OPTION_ARG_FILENAME, &out,
          "the archive (default DIR.tar.gz); of a sweep or a test: a folder",
          "FILE"},
@@ -125,6 +135,11 @@ cmd_pack(int argc, char **argv)
                        "seedbed pack out/compose/test --out failures", entries,
                        NULL, 1, 1, &path, &status)) {
         return status;
+    }
+    if (no_secrets) {
+        command_complain(
+            "pack", "warning: secrets that are not declared are guessed from "
+                    "names, so some may stay; write them as ${secret:NAME}");
     }
     if (!subfolders_has(path, RESULTS_FILE)) {
         return pack(path, images, out, NULL) ? 0 : RUN_BAD_ARGUMENTS;

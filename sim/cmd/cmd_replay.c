@@ -20,6 +20,7 @@
 #include "sim/run/capsule.h"
 #include "sim/run/run_files.h"
 #include "sim/run/run_folder.h"
+#include "sim/scenario/scenario_secrets.h"
 #include "sim/scenario/scenario_source.h"
 #include "sim/scenario/selector.h"
 #include "sim/util/build_id.h"
@@ -731,9 +732,11 @@ say_difference(const Replay *replay)
     }
     fprintf(
         replay->out,
-        "The same build should have repeated the run exactly, unless a "
+        "The same build should have repeated the run exactly, unless %sa "
         "library or module of your program has changed or is missing. To look "
         "for the reason:\n  %s\n",
+        scenario_secrets_declared != NULL ? "a secret has another value, or "
+                                          : "",
         command);
 }
 

@@ -21,6 +21,7 @@
 #include "sim/linux_carrier/cluster_linux.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/scenario/scenario_networks.h"
+#include "sim/scenario/scenario_secrets.h"
 #include "sim/scenario/scenario_waits.h"
 
 typedef struct CommandCarrier {
@@ -64,6 +65,9 @@ current_settings(const CommandCarrier *host, const char *config)
     }
     if (host->base.replacements > host->replacements) {
         kernel_settings_replaced(all);
+    }
+    for (unsigned i = 0; i < all->len; i++) {
+        all->pdata[i] = scenario_secrets_fill(all->pdata[i]);
     }
     g_ptr_array_add(all, NULL);
     return (char **)g_ptr_array_free(all, FALSE);

@@ -11,6 +11,7 @@
 #include "sim/engine/flow.h"
 #include "sim/engine/tcp.h"
 #include "sim/scenario/scenario_command.h"
+#include "sim/scenario/scenario_secrets.h"
 #include "sim/util/streams.h"
 
 /* The most inputs of one node in a virtual millisecond. A busy node has a
@@ -834,7 +835,7 @@ cell_new(CellWorld *world, NodeId id, Carrier *carrier, const char *config,
     cell->is_client = is_client;
     cell->world = world;
     cell->carrier = carrier;
-    cell->config = g_strdup(config != NULL ? config : "");
+    cell->config = scenario_secrets_fill(g_strdup(config ?: ""));
     cell->group = group;
     cell->inbox_max =
         (group != NULL ? group : world->scenario->groups)->inbox_max;

@@ -7,6 +7,7 @@
 
 #include "nodes/host/printed.h"
 #include "sim/engine/tcp.h"
+#include "sim/scenario/scenario_secrets.h"
 #include "sim/util/streams.h"
 
 static void kill_process(Cell *cell, FactCrash how, const char *text);
@@ -227,7 +228,7 @@ cell_configure(Cell *cell, char *config)
                    .process.incarnation = cell->incarnation};
 
     g_free(cell->config);
-    cell->config = config;
+    cell->config = scenario_secrets_fill(config);
     if (cell_runs(cell)) {
         cell_emit(cell, cell->id, EVENT_CLASS_LINK, cell->now + 1,
                   cell_seq(cell), 0, &event);

@@ -12,6 +12,7 @@
 
 #include "sim/protocols/external/external_companion.h"
 #include "sim/run/capsule.h"
+#include "sim/run/run_archive.h"
 #include "sim/run/run_baseline.h"
 #include "sim/run/run_child.h"
 #include "sim/run/run_files.h"
@@ -144,7 +145,8 @@ run_once(const RunOptions *options, RunResult *result, GError **error)
     if (run_host_files != NULL) {
         run_host_files->prepare(scenario);
     }
-    if (!stored_files_check(scenario, error) ||
+    if (!run_secrets_allow(options, error) ||
+        !stored_files_check(scenario, error) ||
         !external_companion_use(scenario, error) ||
         !criteria_read(&scenario->expect, error) ||
         !criteria_read_question(scenario, error) ||
@@ -193,6 +195,10 @@ run_once(const RunOptions *options, RunResult *result, GError **error)
     if (status == RUN_BAD_ARGUMENTS || status == RUN_INTERNAL) {
         goto out;
     }
+    if (options->files != NULL && !run_secrets_hide(options->files, error)) {
+        status = RUN_INTERNAL;
+        goto out;
+    }
     work.options = options;
     explain_stall(&work);
     program = g_path_get_basename(scenario->groups->program);
@@ -203,7 +209,8 @@ run_once(const RunOptions *options, RunResult *result, GError **error)
                         options->wants_folder(options->user, result))) {
         g_strlcpy(result->out, folder, sizeof(result->out));
         if (!capsule_write(options, scenario, after, work.folder, result,
-                           error)) {
+                           error) ||
+            !run_secrets_hide(work.folder, error)) {
             status = RUN_INTERNAL;
             goto out;
         }

@@ -24,5 +24,11 @@ GBytes *run_secrets_take(GBytes *bytes, bool replace, bool is_output);
 /* Replaces the marks below @path by the values in @env. Adds each variable that
  * is unset or differs to @missing, which begins with a blank. */
 void run_secrets_restore(const char *path, char **env, GString *missing);
+/* Returns false and sets @error if @options ask for a file in which a declared
+ * secret could not be hidden. */
+bool run_secrets_allow(const RunOptions *options, GError **error);
+/* If secrets are declared, masks the output in the run folder @folder. Warns if
+ * a stored input has a value. On an error, returns false and sets @error. */
+bool run_secrets_hide(const char *folder, GError **error);
 
 #endif

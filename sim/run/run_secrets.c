@@ -3,7 +3,11 @@
  * form of that line. So a file gets the same bytes back, and the same hash. */
 #include <sys/stat.h>
 
+#include "sim/run/capsule.h"
 #include "sim/run/run_archive.h"
+#include "sim/run/run_host_files.h"
+#include "sim/run/stored_code.h"
+#include "sim/scenario/scenario_input.h"
 #include "sim/scenario/scenario_secrets.h"
 #include "sim/util/mask.h"
 
@@ -92,4 +96,94 @@ run_secrets_restore(const char *path, char **env, GString *missing)
                                        G_FILE_SET_CONTENTS_CONSISTENT,
                                        (int)(mode & 0777), NULL);
     }
+}
+
+bool
+run_secrets_allow(const RunOptions *options, GError **error)
+{
+    bool good = scenario_secrets_declared == NULL ||
+                !(options->trace_binary || options->trace_perfetto ||
+                  options->capture_pcap || options->capture_pcapng);
+
+    if (!good) {
+        g_set_error(error, RUN_ERROR, 0,
+                    "a binary trace or a capture would hold the scenario's "
+                    "secrets; use --trace text");
+    }
+    return good;
+}
+
+static bool
+names_output(const char *name)
+{
+    return capsule_made(name) && !scenario_input_is_copy(name) &&
+           !stored_code_is_part(name) &&
+           !g_regex_match_simple("^(" HOST_FILES_FOLDER "|" HOST_FILES_CACHES
+                                 "|" HOST_FILES_NAMES "|" HOST_FILES_LIST
+                                 "|" CAPSULE_SOURCE ")$|\\.(yaml|dist)$",
+                                 name, G_REGEX_RAW, 0);
+}
+
+/* A replay needs the files that are not @is_output as they are. */
+static bool
+hide_below(const char *path, bool is_output, GError **error)
+{
+    struct stat status;
+    mode_t mode = lstat(path, &status) == 0 ? status.st_mode : 0;
+    g_autoptr(GDir) folder = S_ISDIR(mode) ? g_dir_open(path, 0, NULL) : NULL;
+    g_autofree char *bytes = NULL;
+    gsize size = 0;
+    bool good =
+        !S_ISREG(mode) || g_file_get_contents(path, &bytes, &size, error);
+    bool changed = false;
+
+    for (const char *name;
+         good && folder && (name = g_dir_read_name(folder));) {
+        g_autofree char *below = g_build_filename(path, name, NULL);
+
+        good = hide_below(below, is_output, error);
+    }
+    if (bytes != NULL && is_output && strlen(bytes) == size) {
+        g_autofree char *old = bytes;
+
+        bytes = mask_text(g_strdup(old));
+        size = strlen(bytes);
+        changed = strcmp(bytes, old) != 0;
+    }
+    for (char **one = scenario_secrets_declared; bytes && *one; one++) {
+        const char *value = strchr(*one, '=') + 1;
+        size_t length = strlen(value);
+
+        for (char *at = bytes;
+             length > 0 &&
+             (at = memmem(at, size - (size_t)(at - bytes), value, length));) {
+            memset(at, '*', length);
+            changed = true;
+        }
+    }
+    if (changed && !is_output) {
+        g_printerr("seedbed: warning: the run folder holds a secret, because "
+                   "the run needs the file %s\n",
+                   strrchr(path, '/') + 1);
+    }
+    return good && (!changed || !is_output ||
+                    g_file_set_contents_full(path, bytes, (gssize)size,
+                                             G_FILE_SET_CONTENTS_CONSISTENT,
+                                             (int)(mode & 0777), error));
+}
+
+bool
+run_secrets_hide(const char *folder, GError **error)
+{
+    g_autoptr(GDir) entries =
+        scenario_secrets_declared ? g_dir_open(folder, 0, error) : NULL;
+    bool good = entries != NULL || scenario_secrets_declared == NULL;
+
+    for (const char *name;
+         good && entries && (name = g_dir_read_name(entries));) {
+        g_autofree char *path = g_build_filename(folder, name, NULL);
+
+        good = hide_below(path, names_output(name), error);
+    }
+    return good;
 }

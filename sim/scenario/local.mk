@@ -52,5 +52,6 @@ libsim_a_SOURCES += %D%/scenario_image.h
 
 # They deal with the real machine.
 HOST_FILES += %D%/catalogue
+HOST_FILES += %D%/scenario_secrets
 
 EXTRA_DIST += %D%/README.md

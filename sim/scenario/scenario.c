@@ -17,6 +17,7 @@
 #include "sim/scenario/scenario_programs.h"
 #include "sim/scenario/scenario_read.h"
 #include "sim/scenario/scenario_script.h"
+#include "sim/scenario/scenario_secrets.h"
 #include "sim/scenario/scenario_waits.h"
 #include "sim/scenario/selector.h"
 #include "sim/scenario/shared_start.h"
@@ -65,7 +66,9 @@ scenario_resolve(YamlTree *tree, const char *path, uint64_t seed,
     Scenario *scenario;
     uint64_t start;
 
-    scenario = tree != NULL ? read_tree(tree, path, seed, seed, error) : NULL;
+    scenario = tree != NULL && scenario_secrets_declare(tree, error)
+                   ? read_tree(tree, path, seed, seed, error)
+                   : NULL;
     start = scenario != NULL ? shared_start_seed(scenario, seed) : seed;
     if (start != seed) {
         bool guided = scenario->guided; /* belongs to the faults */

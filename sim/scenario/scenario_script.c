@@ -265,7 +265,7 @@ read_module(ScenarioReader *reader, const Scenario *scenario,
  * with no other placeholders than @names. */
 #define HAS(name) "(?=.*\\{" name "[:}])"
 #define REQUEST(names)                                                         \
-    "^(?!.*\\{(?!(" names                                                      \
+    "^(?!.*\\{(?!secret:|(" names                                              \
     ")(:base64)?\\})[\\w:]+\\})(GET /\\S*$|(?!GET )[A-Z]+ /)"
 #define A_REQUEST "METHOD /PATH [BODY] (GET has no body) with "
 #define RULE      "^(?!(.*\\|)?\\s*(\\||$))" /* no empty alternative */

@@ -22,11 +22,34 @@
 #define WORD "(?|'([^'$]+)'|\"([^\"$]+)\"|['\"]?([^\\s&;|)'\"$`]+))"
 #define IN_COMMAND                                                             \
     "(?<![\\w-])(?|(--?[\\w.-]+|[A-Z][A-Z\\d_]*)=|(--?\\w[\\w.-]*) +(?!-)|"    \
-    "(?i)(Authorization): *\\w+ +|(X-[\\w-]+): *)(?=" WORD ")"
+    "(?i)((?:Proxy-)?Authorization): *\\w+ +|(X-[\\w-]+): *)(?=" WORD ")"
 #define IN_TEXT                                                                \
     "(?i)(?|://[^/:@\\s]*:(?|([^/\\s$]+)|(?!\\d+/)([^@\\s$]+))@|"              \
     "://([-\\w]{20,})@|[?&][-\\w]*(?:token|secret|key|sig)=([^\\s&'\"$]+)|"    \
     "pass(?:word)?=([^\\s&;'\"$]+))"
+/* A field `key` is data. The second form stands within quotes of a shell. */
+#define IN_JSON                                                                \
+    "(?|\"(?!key\")([\\w-]+)\"\\s*:\\s*\"(?![{$])((?:[^\"\\\\]|\\\\.)++)\"|"   \
+    "\\\\\"(?!key\\\\)([\\w-]+)\\\\\"\\s*:\\s*\\\\\"(?![{$])([^\"\\\\]+))"
+#define CLIENT(names, option)                                                  \
+    "\\b(?:" names ")(?:\\s(?:[^;|&\\n]|\\\\\\n)*?)?\\s(" option ")"
+#define PASSWORD_OPTION                                                        \
+    CLIENT("mysql\\w*|mariadb[-\\w]*", "-p")                                   \
+    "|" CLIENT("(?:redis|valkey|keydb)-(?:cli|benchmark)", "-a +") "|" CLIENT( \
+        "mongo\\w*|cqlsh|cypher-shell|rabbitmqadmin|docker login",             \
+        "-p +") "|" CLIENT("mosquitto_\\w+|sqlcmd",                            \
+                           "-P +") "|" CLIENT("ldap\\w+",                      \
+                                              "-w +") "|\\bsshpass (-p "       \
+                                                      "*)|" CLIENT("curl|"     \
+                                                                   "etcdctl",  \
+                                                                   "(?:-[uU]|" \
+                                                                   "--(?:"     \
+                                                                   "proxy-)?"  \
+                                                                   "user)[ "   \
+                                                                   "=]*['\"]?" \
+                                                                   "[^\\s:]*"  \
+                                                                   ":")
+#define DECLARED  "${secret:"
 #define ENV_DEPTH 3u /* as in apps/api/.env */
 #define ENV_FILE  "\\.env(\\.(?!example|sample|dist|template)\\w+)*$"
 #define ENV_LINE                                                               \
@@ -37,6 +60,7 @@
     g_regex_match_simple(pattern, text, G_REGEX_RAW, 0)
 
 GSList *scenario_secrets;
+char **scenario_secrets_declared;
 
 /* Returns true if @value is also the name of a service, user or database. */
 static bool
@@ -117,10 +141,13 @@ note(const YamlNode *root, const char *name, const char *value)
 static void
 add(const YamlNode *root, const char *name, const char *value)
 {
-    static const char *const gaps[] = {"=", ": ",    ": \"",  "\": \"",
-                                       " ", "\",\"", "\", \""};
+    static const char *const gaps[] = {"=",     ": ", ": \"",  "\": \"",
+                                       "\":\"", " ",  "\",\"", "\", \""};
     g_auto(GStrv) lines = g_strsplit(value, "\n", -1);
 
+    if (strstr(value, DECLARED) != NULL) {
+        return;
+    }
     note(root, name, value);
     for (char **line = lines; *line != NULL; line++) {
         bool common =
@@ -138,7 +165,7 @@ add(const YamlNode *root, const char *name, const char *value)
         if (g_string_replace(g_string_assign(quoted, *line), "'", "'\\''", 0)) {
             mask_add("", quoted->str, "");
         }
-        for (unsigned i = 0; common && i < (*name == '-' ? 7 : 4); i++) {
+        for (unsigned i = 0; common && i < (*name == '-' ? 8 : 5); i++) {
             g_autofree char *before = g_strconcat(name, gaps[i], NULL);
 
             mask_add(before, *line, "");
@@ -153,7 +180,7 @@ add_argument(const YamlNode *root, const char *name, const char *value)
     g_autofree char *plain =
         g_strdelimit(g_strconcat("_", name, NULL), "-.", '_');
     bool is_secret =
-        MATCHES(SECRET_NAME "|^_Authorization$", plain) &&
+        MATCHES(SECRET_NAME "|^(_Proxy)?_Authorization$", plain) &&
         !MATCHES(HARMLESS_NAME, plain) &&
         (strcasestr(name, "pass") || !MATCHES(HARMLESS_VALUE, value));
 
@@ -163,6 +190,19 @@ add_argument(const YamlNode *root, const char *name, const char *value)
     return is_secret;
 }
 
+/* Adds the passwords in the short options of usual clients. */
+static void
+add_options(const YamlNode *root, const char *text)
+{
+    g_auto(GStrv) parts = g_regex_split_simple("(?|" PASSWORD_OPTION ")" WORD,
+                                               text, G_REGEX_RAW, 0);
+
+    for (char **at = parts; at[0] && at[1] && at[2]; at += 3) {
+        add(root, "password", at[2]);
+        mask_add(at[1], at[2], "");
+    }
+}
+
 /* @text is the value of @key. */
 static void
 add_within(const YamlNode *root, const char *key, const char *text)
@@ -170,8 +210,13 @@ add_within(const YamlNode *root, const char *key, const char *text)
     g_auto(GStrv) parts = g_regex_split_simple(IN_TEXT, text, G_REGEX_RAW, 0);
     g_auto(GStrv) words =
         g_regex_split_simple(IN_COMMAND, text, G_REGEX_RAW, 0);
+    g_auto(GStrv) fields = g_regex_split_simple(IN_JSON, text, G_REGEX_RAW, 0);
     g_autofree char *name = g_strconcat(key, "_password", NULL);
 
+    add_options(root, text);
+    for (char **at = fields; at[0] && at[1] && at[2]; at += 3) {
+        add_argument(root, at[1], at[2]);
+    }
     for (unsigned k = 1; k < g_strv_length(parts); k += 2) {
         g_autofree char *plain = g_uri_unescape_string(parts[k], NULL);
 
@@ -226,6 +271,7 @@ walk(const YamlNode *root, const YamlNode *node, const char *folder,
     const YamlNode *own =
         scenario_read_given(node, "variables." SCENARIO_SECRETS_PATHS);
     const char *previous = "";
+    g_autoptr(GString) words = g_string_new(NULL);
 
     for (unsigned at = 0; node != NULL && at < node->count; at++) {
         const YamlNode *item = node->items[at];
@@ -287,7 +333,112 @@ walk(const YamlNode *root, const YamlNode *node, const char *folder,
             add_within(root, item->key ?: node->key ?: "", text);
         }
         previous = text ?: "";
+        g_string_append_printf(words, " %s", *key == '\0' ? previous : "");
     }
+    if (strchr(words->str, '-') != NULL) {
+        add_options(root, words->str);
+    }
+}
+
+/* Declares the secret whose placeholder begins at @start. Returns NULL, or what
+ * is wrong with it. */
+static const char *
+declare_one(const YamlNode *root, const char *start, GString *unset)
+{
+    const char *word = start + strlen(DECLARED);
+    g_autofree char *name = g_strndup(word, strcspn(word, "}"));
+    g_autofree char *listed = g_strconcat(" ", name, " ", NULL);
+    const char *value = g_getenv(name) ?: "";
+
+    if (!MATCHES("^[A-Za-z_]\\w*}", word)) {
+        return "expected the name of a variable, as in ${secret:API_TOKEN}";
+    }
+    if (*value != '\0' &&
+        (MATCHES(COMMON_VALUE, value) || is_name(root, value))) {
+        return "but its value is so short or common that it cannot be hidden";
+    }
+    if (MATCHES("[\\x00-\\x1f]|^ | $|.{4097}|\\$\\{secret:", value) ||
+        !g_utf8_validate(value, -1, NULL)) {
+        return "expected a value of one line, with at most 4096 bytes of UTF-8 "
+               "and no blanks around it";
+    }
+    if (*value == '\0' && strstr(unset->str, listed) == NULL) {
+        g_string_append(unset, listed + 1);
+    }
+    if (g_environ_getenv(scenario_secrets_declared, name) == NULL) {
+        scenario_secrets_declared =
+            g_environ_setenv(scenario_secrets_declared, name, value, TRUE);
+        add(root, name, value);
+    }
+    return NULL;
+}
+
+/* @path has the keys above @node, each with a dot before it. */
+static bool
+declare_below(const YamlNode *root, const YamlNode *node, GString *path,
+              GString *unset, GError **error)
+{
+    size_t length = path->len;
+    bool good = true;
+
+    if (node->key != NULL) {
+        g_string_append_c(path, '.');
+        g_string_append(path, node->key);
+    }
+    for (const char *at = node->text;
+         good && at != NULL && (at = strstr(at, DECLARED)) != NULL; at++) {
+        const char *wrong =
+            MATCHES("^\\.x-|\\.(config|variables|texts)\\.|"
+                    "^\\.(nodes|nodes\\.groups|clients)\\.command$",
+                    path->str)
+                ? declare_one(root, at, unset)
+                : "expected a secret only in command, config, variables or "
+                  "texts";
+        g_autofree char *place = yaml_tree_place(node, false);
+
+        if (!(good = wrong == NULL)) {
+            g_set_error(error, YAML_TREE_ERROR, 0, "%s%s: found %.*s}, %s",
+                        place, path->str + (path->len > 0),
+                        (int)MIN(strcspn(at, "}\n"), 60), at, wrong);
+        }
+    }
+    for (unsigned i = 0; good && i < node->count; i++) {
+        good = declare_below(root, node->items[i], path, unset, error);
+    }
+    g_string_truncate(path, length);
+    return good;
+}
+
+bool
+scenario_secrets_declare(const YamlTree *tree, GError **error)
+{
+    const YamlNode *root = yaml_tree_root(tree);
+    g_autoptr(GString) path = g_string_new(NULL);
+    g_autoptr(GString) unset = g_string_new(" ");
+
+    if (!declare_below(root, root, path, unset, error)) {
+        return false;
+    }
+    if (unset->len > 1) {
+        g_set_error(error, YAML_TREE_ERROR, 0,
+                    "%s takes secrets from the environment; set:%s",
+                    root->source, g_strchomp(unset->str));
+    }
+    return unset->len == 1;
+}
+
+char *
+scenario_secrets_fill(char *text)
+{
+    for (char **at = scenario_secrets_declared; text && at && *at; at++) {
+        g_auto(GStrv) pair = g_strsplit(*at, "=", 2);
+        g_autofree char *mark = g_strconcat(DECLARED, pair[0], "}", NULL);
+        g_auto(GStrv) parts = g_strsplit(text, mark, -1);
+
+        g_free(text);
+        text = g_strjoinv(pair[1], parts);
+    }
+    return text;
 }
 
 void
@@ -301,6 +452,7 @@ scenario_secrets_mask(const YamlTree *tree, const char *path)
         mask_note_source(folder);
     }
     if (tree != NULL) {
+        (void)scenario_secrets_declare(tree, NULL);
         walk(yaml_tree_root(tree), yaml_tree_root(tree), folder, "");
         /* An image may have a copy of the project's file. */
         add_env_files(yaml_tree_root(tree), folder,

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds the secrets among the variables, files and commands of a scenario. */
+/* The secrets that a scenario declares with ${secret:NAME}, and those that are
+ * guessed among its variables, files and commands. A Scenario keeps the
+ * placeholders. Only the programs of a run get the values. */
 #ifndef SEEDBED_SCENARIO_SECRETS_H
 #define SEEDBED_SCENARIO_SECRETS_H
 
@@ -19,7 +21,17 @@ typedef struct ScenarioSecret {
 
 extern GSList *scenario_secrets; /* all found so far, the longest first */
 
-/* Gives them to mask.h. @tree is of the file @path, and may be NULL. */
+/* NAME=VALUE of each secret that was declared so far, or NULL. The value is
+ * empty if the variable is unset. */
+extern char **scenario_secrets_declared;
+
+/* Takes the secrets that @tree declares from the environment. Returns false and
+ * sets @error if one is unset, cannot be hidden, or stands in a wrong place. */
+bool scenario_secrets_declare(const YamlTree *tree, GError **error);
+/* Takes @text, and returns it with the values of the declared secrets. The
+ * caller owns the result. NULL stays NULL. */
+char *scenario_secrets_fill(char *text);
+/* Gives all secrets to mask.h. @tree is of the file @path, and may be NULL. */
 void scenario_secrets_mask(const YamlTree *tree, const char *path);
 /* Does so for the scenario of a run @folder. */
 void scenario_secrets_mask_run(const char *folder);

@@ -15,6 +15,7 @@ SLOW_TESTS += %D%/test_compose_working.sh
 EXTRA_DIST += %D%/mock_engine.py
 SHELL_TESTS += %D%/test_compose_private.sh
 SHELL_TESTS += %D%/test_secrets.sh
+SHELL_TESTS += %D%/test_declared_secrets.sh
 SLOW_TESTS += %D%/test_compose_travel.sh
 SLOW_TESTS += %D%/test_compose_command.sh
 SLOW_TESTS += %D%/test_compose_dates.sh

@@ -1,0 +1,102 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# Programs get the value of ${secret:NAME}, and no result has it. Other secrets are guessed.
+# shellcheck disable=SC2154,SC2016  # command.sh sets the variables; Seedbed fills in the placeholders
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+requires_commands
+disable_tools gnuplot
+
+cd "$folder"
+cat >s.yaml <<'END'
+duration: 9 s
+end_when: [clients]
+nodes:
+  count: 1
+  variables: {API_TOKEN: "${secret:ONE}"}
+  texts: {conf: "${secret:TWO}"}
+  keep: [out*]
+  command: 'echo "$API_TOKEN ${secret:TWO} $(cat conf)" | tee out | md5sum; cat out; base64 out; printf "\0%s" "$API_TOKEN" >out2; sync; sleep 99'
+clients:
+  - config: {word: "<${secret:ONE}>"}
+    script: |
+      assert(#config.word == 16)
+      sleep("1 s")
+      require("history").record("write", "key", config.word, function() end)
+      send(1, config.word)
+      sleep("1 s")
+      error("refused " .. config.word)
+faults: {timed: [{at: 500 ms, kind: config, nodes: n1, config: {OTHER: "${secret:TWO}"}}]}
+END
+export ONE='zebra"One 1&/x' TWO=zebra-Two2
+expect 1 "$seedbed" run s.yaml --out run --trace text
+grep -q "$(echo "$ONE $TWO $TWO" | md5sum | cut -c 1-32)" run/output.txt || fail "the node lacks the values"
+grep -q 'refused <\*\*\*>' run/run.json || fail "the client lacks the value"
+[ -s "$(find run/kept -name out2)" ] || fail "no binary file was kept"
+expect 1 "$seedbed" replay run --trace shiviz
+says '^the same'
+expect 0 "$seedbed" shrink run --jobs 1
+expect 1 "$seedbed" sweep s.yaml --seeds 1..2 --jobs 1 --out sweep --junit sweep.xml
+expect 0 "$seedbed" pack run --out sent.tar.gz
+tar -xzOf sent.tar.gz >unpacked
+expect 1 "$seedbed" replay sent.tar.gz
+says '^the same'
+expect 1 grep -raoE 'zebra.{9}|emVicm' run sweep sweep.xml unpacked out
+
+for option in --trace=binary --capture=pcap; do
+    expect 254 "$seedbed" replay run $option
+    grep -q "would hold the scenario's secrets" stderr || fail "$(cat stderr)"
+done
+expect 254 env -u ONE TWO= "$seedbed" replay run
+grep -q 'scenario.yaml takes secrets from the environment; set: TWO ONE$' stderr || fail "$(cat stderr)"
+TWO=zebra-Two3 "$seedbed" replay run >stdout || :
+says 'a secret has another value'
+expect 0 env -u ONE "$seedbed" report run
+expect 0 env -u ONE "$seedbed" pack run --no-secrets --out sent.tar.gz
+grep -q 'not searched for the secret ONE' stderr || fail "$(cat stderr)"
+
+# refuses TEXT VARIABLE [OPTION]
+refuses() {
+    expect 254 env "$2" "$seedbed" run s.yaml --no-out ${3:+"$3"}
+    [ "$(grep -c -- "$1" stderr)/$(wc -l <stderr)" = 1/1 ] || fail "$(cat stderr)"
+}
+refuses 's.yaml:5:.*found ${secret:ONE}, but its value is so short' ONE=secret
+refuses 'a value of one line' "ONE=zebra one
+two"
+refuses 'expected a secret only in command' A=1 '--set=clients.0.script=print("${secret:ONE}")'
+refuses 'expected the name of a variable' A=1 '--set=nodes.variables.A=${secret:1'
+
+# The driver http sends a secret in a header and in a template.
+cat >http.yaml <<'END'
+duration: 9 s
+nodes: {count: 1, script: 'listen(function(stream) sleep("1 ms") error(select(2, stream:read():gsub("zebra%-Two2", "")) .. " times") end, ":80")'}
+clients:
+  - workload: inserts
+    config: {driver: http, port: 80, header.X-A: "Bearer ${secret:TWO}", add: "PUT /{value} ${secret:TWO}", list: GET /}
+END
+expect 1 "$seedbed" run http.yaml --no-out
+says ' 2 times'
+
+# A replay needs its input files as they are.
+echo "$TWO" >input
+expect 1 "$seedbed" run s.yaml --out shared --set 'nodes.share=[input]' --set 'nodes.command=cat input; sleep 99'
+grep -q 'holds a secret, because the run needs the file input' stderr || fail "$(cat stderr)"
+
+cat >guessed.yaml <<'END'
+duration: 1 s
+nodes:
+  count: 1
+  command: |
+    exit 3
+    mysql -u root -pzebraA1 db; mysql -p visible1; redis-cli -h n1 \
+      -a zebraB2 get visible2; mongosh -p 'zebra C3'; sshpass -p zebraD4 ssh -p 2222visible n1
+    curl -u visible3:zebraE5 -H 'Proxy-Authorization: Basic zebraF6' -d "{\"token\": \"zebraG7\"}"
+    curl -d '{"key": "visible4", "a": {"apiKey":"zebra\"H8", "password": "{value}"}}'; mkdir -p visible5
+clients: [{command: [echo, mosquitto_pub, -P, zebraI9, -p, 1883visible]}]
+END
+expect 1 "$seedbed" run guessed.yaml --out guessed
+expect 0 "$seedbed" pack guessed --no-secrets
+grep -q 'guessed from names, so some may stay' stderr || fail "pack promises too much"
+tar -xzOf guessed.tar.gz >unpacked
+expect 1 grep -aoE 'zebra.{4}' unpacked guessed/report.html
+[ "$(grep -oE '[0-9]visible|visible[0-9]|\{value\}' guessed/report.html | sort -u | wc -l)" = 8 ] || fail "too much is masked"
