@@ -6,6 +6,8 @@ local http = require "http"
 local json = require "json"
 local work = require "workload-steps"
 
+local READS, REDIRECTS_MAX, AVOID_FOR = {read = true, list = true}, 5, duration("10 s")
+
 local settings, store = {}, {} -- The settings are text. In `config`, 012345 is the number 12345.
 for key, value in ("\n" .. core.config):gmatch("\n([^\n=]+)=([^\n]*)") do settings[key] = value end
 local function setting(name) return settings[name] or error("config." .. name .. " is missing", 0) end
@@ -24,7 +26,10 @@ local function compose(name, values)
   local method, path, body = setting(name):match("^(%u+) (/%S*) *(.*)$")
   assert(method, "config." .. name .. " must begin with a method and a path")
   local headers = {["content-type"] = body:find("^[%w_.-]+=") and "application/x-www-form-urlencoded" or
-                     body:find("^[{%[]") and not body:find("^{%a") and "application/json" or "text/plain"}
+                     body:find("^[{%[]") and not body:find("^{%a") and "application/json" or "text/plain",
+                   ["accept-encoding"] = "identity"}
+  -- A server may close a kept connection at any time, and only a GET that reads can then be sent again.
+  if method ~= "GET" or not READS[name] then headers.connection = "close" end
   for key, value in pairs(settings) do
     if key:find("^header%.") then headers[key:sub(8):lower()] = value end
   end
@@ -59,25 +64,101 @@ local function has_error(value)
   return false
 end
 
--- Sends a request once. Returns its answer if it has succeeded, and false if the answer matches the rule `negative`.
--- Raises "failed:" only if nothing was sent, or if the answer matches config.refused.
-local function ask(name, values, negative, node)
-  local method, path, body, headers = compose(name, values)
-  local address = not node and config.address or ("n%d:%s"):format(node or choose(nodes), setting("port"))
-  local good, answer = pcall(http.request, address, method, path, body, {headers = headers, once = true})
-  if not good then
-    local outcome, why = answer:match("^%S+ %S+: (%a+): (no .*)")
-    raise(outcome == "failed" and outcome or "timeout", name, why or answer)
-  end
-  local decoded, value = pcall(json.decode, answer.body, "")
-  answer.json = decoded and value or nil
+-- Returns "ok", "negative" if the answer matches that rule, "failed" if it matches config.refused, or "timeout".
+local function judge(name, answer, negative)
   local ok, refused = settings[name .. ".ok"], matches(settings.refused, answer)
   local confirmed = matches(ok, answer) and (answer.status < 300 or name == "setup") -- The table may exist already.
   local doubtful = answer.status < 300 and has_error(answer.json)
-  if not (refused or confirmed or doubtful) and matches(negative, answer) then return false end
-  if not refused and (confirmed or not ok and not doubtful and matches("200|201|204", answer)) then return answer end
-  raise(refused and not confirmed and "failed" or "timeout", name,
-        ("the answer is %d %s"):format(answer.status, answer.body))
+  if not (refused or confirmed or doubtful) and matches(negative, answer) then return "negative" end
+  if not refused and (confirmed or not ok and not doubtful and matches("200|201|204", answer)) then return "ok" end
+  return refused and not confirmed and "failed" or "timeout"
+end
+
+-- Returns the answer. Without one, returns nil, "failed" or "timeout", and the reason.
+local function exchange(name, address, method, path, body, headers)
+  local options = {headers = headers, once = not READS[name]}
+  local good, answer = pcall(http.request, address, method, path, body, options)
+  if not good then
+    local outcome, why = answer:match("^%S+ %S+: (%a+): (no .*)")
+    return nil, outcome == "failed" and outcome or "timeout", why or answer
+  end
+  local decoded, value = pcall(json.decode, answer.body, "")
+  answer.json = decoded and value or nil
+  -- If a server dies, a body without a length looks complete (RFC 9112, section 8). A second answer tells.
+  if READS[name] and answer.unframed and answer.status < 300 and type(answer.json) ~= "table" then
+    local alive, again = pcall(http.request, address, method, path, body, options)
+    local longer = alive and #again.body > #answer.body and again.body:sub(1, #answer.body) == answer.body
+    if not alive or again.status >= 500 or longer then
+      return nil, "timeout", "the answer has no length, and may be incomplete"
+    end
+  end
+  return answer
+end
+
+-- Returns the address and path that the header Location names, or nil if there is none for plain HTTP.
+local function location_of(answer, address, path)
+  local place = (answer.headers.location or ""):match("^[^#]*"):gsub("^[Hh][Tt][Tt][Pp]:", "")
+  local host, rest = place:match("^//([^/?]+)/?(.*)")
+  if host then return host:find(":%d+$") and host or host .. ":80", "/" .. rest end
+  if place == "" or place:find("^[%w+.-]+:") then return nil end
+  return address, (place:find("^/") and "" or path:match(place:find("^?") and "^[^?]*" or "^[^?]*/")) .. place
+end
+
+local has_taken = {} -- by address: true if it has taken the last change that it got from this client
+
+-- Sends a request to `address`, and follows its redirects; with `stay`, only within that address. Returns the word
+-- of judge(), the reason of a failure, the answer if there is one, and true if another node may get the request.
+local function visit(name, values, negative, address, stay)
+  local method, path, body, headers = compose(name, values)
+  for hop = 0, REDIRECTS_MAX do
+    local had_taken = has_taken[address] -- Another task may change it meanwhile.
+    local answer, outcome, why = exchange(name, address, method, path, body, headers)
+    if not answer then return outcome, why, nil, outcome == "failed" end
+    outcome, why = judge(name, answer, negative), ("the answer is %d %s"):format(answer.status, answer.body)
+    -- A leader that has just lost its role may have stored the change. So that one is never sent again.
+    local harmless = READS[name] or not (had_taken or has_taken[address])
+    if not READS[name] then has_taken[address] = outcome == "ok" end
+    if outcome == "ok" or outcome == "negative" or not harmless then return outcome, why, answer, false end
+    -- A server may answer 301, 302 or 303 after it has made a change (RFC 9110, section 15.4).
+    local unchanged = outcome == "failed" or READS[name]
+    local to, place = location_of(answer, address, path)
+    if not (to and matches(unchanged and "301|302|303|307|308" or "307|308", answer)) or
+      hop == REDIRECTS_MAX or stay and to ~= address then
+      return outcome, why, answer, unchanged
+    end
+    if answer.status == 303 and READS[name] then method, body = "GET", nil end
+    address, path = to, place
+  end
+end
+
+local avoided = {} -- by node: until when changes go elsewhere, because it has given one an unknown outcome
+
+-- Returns all nodes in the order in which a request tries them. The first is drawn.
+local function order_of(name)
+  local order, rank, shift = {}, {}, math.random(#nodes)
+  for index, node in ipairs(nodes) do
+    order[index] = node
+    rank[node] = math.max(not READS[name] and avoided[node] or 0, now()) + (index + shift) % #nodes
+  end
+  table.sort(order, function(a, b) return rank[a] < rank[b] or rank[a] == rank[b] and a < b end)
+  return order
+end
+
+-- Returns the answer if the request has succeeded, and false if the answer matches the rule `negative`. Without
+-- `node`, tries one node after the other while the request has had no effect. Raises "failed:" if that is still so.
+local function ask(name, values, negative, node)
+  local outcome, why, answer, may_repeat
+  for _, target in ipairs(node and {node} or config.address and {config.address} or order_of(name)) do
+    local address = target == config.address and target or ("n%d:%s"):format(target, setting("port"))
+    outcome, why, answer, may_repeat = visit(name, values, negative, address, node ~= nil)
+    if not READS[name] then
+      avoided[target] = outcome == "timeout" and now() + AVOID_FOR or nil
+      if not answer then avoided = {} end -- Another node may lead by now.
+    end
+    if outcome == "ok" or outcome == "negative" then return outcome == "ok" and answer end
+    if not may_repeat then break end
+  end
+  raise(outcome, name, why)
 end
 
 -- Returns the list of the values at `place` in a JSON answer, as text. A last * puts the name before each member.
@@ -90,7 +171,8 @@ local function values_at(name, place, answer)
     for _, one in ipairs(found) do
       for key, item in pairs(type(one[1]) == "table" and one[1] or {}) do
         local named = type(key) == "string"
-        if (step == "*" or step == (named and key or tostring(key - 1))) and item ~= json.null then
+        local counts = item ~= json.null or step == "*" and not named and name == "list"
+        if (step == "*" or step == (named and key or tostring(key - 1))) and counts then
           inner[#inner + 1] = {item, step == "*" and named and name == "list" and key .. ": " or nil}
         end
       end
@@ -99,7 +181,7 @@ local function values_at(name, place, answer)
   end
   for index, one in ipairs(found) do
     local good, text = true, type(one[1]) == "string" and one[1] or json.encode(one[1])
-    if coding == "base64" then good, text = pcall(bytes.from_base64, text) end
+    if coding == "base64" and one[1] ~= json.null then good, text = pcall(bytes.from_base64, text) end
     if not (good and text) then raise("timeout", name .. ".at", "a value is not Base64: " .. answer.body) end
     found[index] = (one[2] or "") .. text
   end
@@ -122,9 +204,13 @@ function store.list(_, node)
   if not place and answer.json and answer.body:find("^%s*{") then
     raise("timeout", "list", "set config.list.at to the place of the rows in " .. answer.body)
   end
-  local function add(row) rows[#rows + 1] = row:find("[^][{}%s]") and row ~= "null" and row or nil end
-  for _, row in ipairs(place and values_at("list", place, answer) or {}) do add(row) end
-  for line in (place and "" or answer.body):gmatch("[^\r\n]+") do add(line) end
+  local function has_data(row) return row:find("[^][{}%s]") and row ~= "null" end
+  for line in (place and "" or answer.body):gmatch("[^\r\n]+") do rows[#rows + 1] = has_data(line) and line or nil end
+  -- Empty items count, but alone they are no data.
+  local items = place and values_at("list", place, answer) or {}
+  for _, item in ipairs(items) do
+    if has_data(item) then return items end
+  end
   return rows
 end
 
