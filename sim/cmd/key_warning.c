@@ -295,9 +295,74 @@ check_work(const KeyWarning *self)
     }
 }
 
+/* Returns why a fault of @kind cannot hit some of @nodes, or NULL. */
+static const char *
+why_missed(const Scenario *scenario, FaultKind kind, const char *nodes,
+           const char *peers)
+{
+    bool all_linux = true, may_lead = false, leader;
+    Selector selector;
+
+    if (resolve_names_client(nodes, scenario, 0)) {
+        if (scenario->client_group_count == 0) {
+            return "the scenario has no clients";
+        }
+        if (!fault_kind_is(kind, FAULT_HITS_CLIENTS) &&
+            kind != FAULT_CLOCK_STEP && kind != FAULT_CLOCK_DRIFT) {
+            return "it hits only nodes, not clients";
+        }
+    } else if (fault_kind_is(kind, FAULT_PEERS) && peers == NULL &&
+               scenario->node_count == 1 && !scenario->cut_clients) {
+        return "there is no other node; add `to: clients`";
+    }
+    for (unsigned i = 0; i < scenario->group_count; i++) {
+        const ScenarioCommand *command = &scenario->groups[i].command;
+
+        all_linux &= command->text != NULL;
+        may_lead |=
+            command->text == NULL || command->log[SCENARIO_LOG_LEADER] != NULL;
+    }
+    leader = selector_parse(nodes, scenario, &selector, NULL) &&
+             selector_has(&selector, SELECTOR_LEADER);
+    selector_clear(&selector);
+    return leader && !may_lead ? "no leader is known; set nodes.log.leader"
+           : kind == FAULT_MEMORY && all_linux
+               ? "it has no effect on Linux programs"
+               : NULL;
+}
+
+/* The packages of faults.nemesis adapt themselves to the scenario. */
+static void
+check_faults(const KeyWarning *self)
+{
+    const Scenario *scenario = self->scenario;
+    unsigned timed = scenario->timed->count;
+
+    for (unsigned i = 0; !self->has_plan && i < timed + scenario->rate_count;
+         i++) {
+        const Fault *line = i < timed ? &scenario->timed->faults[i] : NULL;
+        const FaultRate *rate = line ? NULL : &scenario->rates[i - timed];
+        FaultKind kind = line ? line->kind : rate->kind;
+        const char *nodes = line ? line->nodes : rate->nodes;
+        const char *why = (line ? !line->groups && !line->by : !rate->package)
+                              ? why_missed(scenario, kind, nodes ?: "all",
+                                           line ? line->peers : rate->peers)
+                              : NULL;
+
+        if (why != NULL) {
+            g_autofree char *what =
+                g_strdup_printf("has a fault %s that cannot hit %s: %s",
+                                fault_kind_name(kind), nodes ?: "a node", why);
+
+            warn(self, line ? "faults.timed" : "faults.random", what);
+        }
+    }
+}
+
 void
 key_warning_print(const KeyWarning *about)
 {
+    check_faults(about);
     check_links(about);
     check_hosts(about);
     check_work(about);

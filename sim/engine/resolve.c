@@ -169,6 +169,27 @@ choose(const ResolveView *view, Stream *stream, SelectorRange range,
     }
 }
 
+bool
+resolve_names_client(const char *text, const Scenario *scenario, NodeId id)
+{
+    Selector selector;
+    bool found = false;
+
+    g_assert(id == 0 || id > scenario->node_count);
+    if (text == NULL || !selector_parse(text, scenario, &selector, NULL)) {
+        return false;
+    }
+    for (unsigned i = 0; i < selector.count; i++) {
+        SelectorRange range = selector_range(&selector.terms[i], scenario);
+
+        found |=
+            range.first > scenario->node_count &&
+            (id == 0 || (id >= range.first && id < range.first + range.count));
+    }
+    selector_clear(&selector);
+    return found;
+}
+
 void
 resolve_guests(const ResolveView *view, uint8_t *set)
 {

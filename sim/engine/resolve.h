@@ -33,6 +33,10 @@ bool resolve_needs_leader(const LinkRule *rule);
  * to 1, 2, ... by group. */
 void resolve_groups(const char *text, const ResolveView *view, Stream *stream,
                     uint8_t *set);
+/* Returns true if the selector @text, which may be NULL, has a term that means
+ * only clients and may choose client @id. With @id 0, any client counts. */
+bool resolve_names_client(const char *text, const Scenario *scenario,
+                          NodeId id);
 /* Adds to @set the clients that are on its nodes. */
 void resolve_guests(const ResolveView *view, uint8_t *set);
 

@@ -337,6 +337,18 @@ world_say(World *world, FactKind kind, const Active *active, const char *text)
     g_array_append_val(world->facts, fact);
 }
 
+/* The clocks of the clients in a zone stay right, unless they are stopped. */
+static bool
+hits_client(const Fault *fault, const Scenario *scenario, NodeId id)
+{
+    bool drifts = fault->kind == FAULT_CLOCK_DRIFT;
+
+    return drifts || fault->kind == FAULT_CLOCK_STEP
+               ? (drifts && fault->amount == PLAN_READ_STILL) ||
+                     resolve_names_client(fault->nodes, scenario, id)
+               : fault_kind_is(fault->kind, FAULT_HITS_CLIENTS);
+}
+
 /* Finds the targets of a line at this moment. */
 static void
 resolve(World *world, Active *active)
@@ -390,10 +402,8 @@ resolve(World *world, Active *active)
         }
     }
     for (unsigned id = 1; id <= hosts; id++) {
-        if (shared->cells[id]->is_client &&
-            !fault_kind_is(fault->kind, FAULT_HITS_CLIENTS) &&
-            (fault->kind != FAULT_CLOCK_DRIFT ||
-             fault->amount != PLAN_READ_STILL)) {
+        if (active->nodes[id] && shared->cells[id]->is_client &&
+            !hits_client(fault, shared->scenario, id)) {
             active->nodes[id] = 0;
         }
         anybody = anybody || active->nodes[id];

@@ -306,6 +306,20 @@ was_felt(const Active *active, const Cell *cell)
            disk_damage_felt(cell->disk, active->damage[cell->id]);
 }
 
+/* Built-in clients do not read it. */
+static bool
+may_read_wall_clock(const Cell *cell)
+{
+    const ClientGroup *group =
+        cell->is_client ? scenario_client_group(cell->world->scenario, cell->id)
+                        : NULL;
+
+    return group == NULL
+               ? programs_may_read_wall_clock(cell->group->program)
+               : group->script.text != NULL || group->command.text != NULL ||
+                     strchr(group->program, '/') != NULL;
+}
+
 /* Returns a count of the effects that faults of this kind had on the nodes of a
  * line. The line mattered if the count grows while it is in force. */
 uint64_t

@@ -417,15 +417,19 @@ append_selectors(GString *out)
 static void
 append_kinds(GString *out)
 {
-    g_string_append(out,
-                    ".SH FAULT KINDS\n"
-                    "Clients can be hit by crash, kill, stop, pause, slow, the "
-                    "blocks and the kinds with the key to. "
-                    "When the process of a client ends, its open operations "
-                    "end as info. It "
-                    "starts again without its state, but its clock has gone "
-                    "on, so its start and stop still hold. "
-                    "The metrics crashes and restarts count only nodes.\n");
+    g_string_append(
+        out, ".SH FAULT KINDS\n"
+             "Clients can be hit by crash, kill, stop, pause, slow, the "
+             "blocks, the faults of clocks and the kinds with the key to. "
+             "A fault of a clock hits only the clients that it names, as with "
+             "clients, c4 or the name of a group. "
+             "run and sweep warn about a fault that names clients which it "
+             "cannot hit. "
+             "When the process of a client ends, its open operations "
+             "end as info. It "
+             "starts again without its state, but its clock has gone "
+             "on, so its start and stop still hold. "
+             "The metrics crashes and restarts count only nodes.\n");
     for (unsigned i = 1; i < FAULT_KIND_COUNT; i++) {
         append_head(out, fault_kind_name((FaultKind)i));
         append_text(out, fault_kind_row((FaultKind)i)->manual);

@@ -11,6 +11,7 @@ UNIT_TESTS += %D%/test_resolve
 UNIT_TESTS += %D%/test_tcp
 UNIT_TESTS += %D%/test_ways
 UNIT_TESTS += %D%/test_world
+SHELL_TESTS += %D%/test_client_clocks.sh
 SLOW_TESTS += %D%/test_client_faults.sh
 SLOW_TESTS += %D%/test_guided.sh
 SLOW_TESTS += %D%/test_guided_linux.sh
