@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/wait.h>
 
+#include "nodes/scripts/modules/script_operation.h"
 #include "sim/commands/command_last_words.h"
 #include "sim/commands/command_memory.h"
 #include "sim/commands/command_progress.h"
@@ -30,10 +31,16 @@ violate(CommandChecks *self, const char *check, NodeId id, const char *message,
     CommandHost *host = &self->hosts[id];
     bool first = self->last_words->len == 0;
     bool logged = strcmp(check, "log-violation") == 0;
+    /* The last line of a stack does not show the error. */
+    bool hidden = report != NULL && report->fallback &&
+                  strcmp(check, "node-exit") == 0 &&
+                  strstr(message, report->what) == NULL;
 
     if (!host->failed || (!self->excused && kind != host->kind &&
                           checks_now(self->checks) > host->failed_at + SIM_S)) {
-        checks_violate(self->checks, check, id, "%s", message);
+        checks_violate(self->checks, check, id, "%s%s%s", message,
+                       hidden ? SCRIPT_OPERATION_EVIDENCE : "",
+                       hidden ? report->what : "");
         ((Violation *)found->pdata[found->len - 1])->name = host->kind = kind;
         host->failed_at = checks_now(self->checks);
         if (report != NULL && (report->fallback || logged)) {

@@ -17,6 +17,8 @@
 #define STACK     "((?! +at ).*\\n){0,20}+( .*\\n)++"
 #define CAUSES    "(Caused by: (?<root>.*)\\n" STACK ")*+"
 #define TRACEBACK "Traceback \\(most recent call last\\):\\n"
+#define GO_STACK                                                               \
+    "(goroutine \\d.*\\n)?(\\S.*\\n +.*(\\.go|\\.s|>):\\d+( \\+0x\\w+)?\\n)++"
 
 /* Each of these matches a frame, unless it is of the runtime or a library. */
 static const char go_frame[] =
@@ -133,6 +135,14 @@ static const struct {
     {FALLBACK, 3, php_frame,
      "^.*?Fatal error: +Uncaught (?<what>.*?)( in \\S+:\\d+)?\\n"
      "(.*\\n){1,400}? +thrown in .*\\n"},
+    /* Go logs an error with its stack. Each wrapper may add a stack. */
+    {FALLBACK, 0, NULL,
+     "^(?!goroutine \\d)(?<what>\\S.*)\\n" GO_STACK
+     "((?<more>\\S.*)\\n" GO_STACK ")*+(\\n|exit status \\d+\\n)*+"},
+    /* Rust's main() returns an error of the crate anyhow. */
+    {FALLBACK, 0, NULL,
+     "^Error: (?<what>.*)\\n(\\nCaused by:\\n( +(\\d+: )?(?<more>.*)\\n)++)?"
+     "\\nStack backtrace:\\n( .*\\n|\\n)*+"},
 };
 
 /* Returns a borrowed regex for the static @pattern. */

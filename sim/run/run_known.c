@@ -119,7 +119,14 @@ fits(const RunKnown *known, const KnownFailure *entry, const char *signature,
     const GArray *aliases = run_observer_plugin
                                 ? run_observer_plugin->aliases(known->checks)
                                 : NULL;
-    bool found = known_failures_match(entry, signature, failure->message, NULL);
+    g_autofree char *words = signature_older_words(failure->message);
+    g_autofree char *plain = signature_of_message(words);
+    g_autofree char *older = g_str_equal(failure->check, "workload")
+                                 ? g_strconcat("workload: ", plain, NULL)
+                                 : signature_older_words(signature);
+    bool found =
+        known_failures_match(entry, signature, failure->message, NULL) ||
+        known_failures_match(entry, older, words, NULL);
 
     for (unsigned i = 0; !found && aliases != NULL && i < aliases->len; i++) {
         const CommandAlias *one = &g_array_index(aliases, CommandAlias, i);

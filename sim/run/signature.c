@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "nodes/hash.h"
+#include "nodes/scripts/modules/script_operation.h"
 #include "sim/checks/failure_text.h"
 #include "sim/run/stall_watch.h"
 #include "sim/util/mask.h"
@@ -18,6 +19,8 @@
 /* Older builds kept so many bytes of a program's last line. */
 #define LAST_LINE      "; its last line: "
 #define LAST_LINE_SIZE 159u
+/* Older builds had only this message for replicas with different rows. */
+#define DIFFER "the replicas differ in their rows, or in the order of them"
 
 /* Parts of patterns, for a text whose numbers are already '#'. */
 #define WORD_BEGINS "(?<![^\\s:(`'=])"
@@ -59,6 +62,18 @@ signature_of(const RunResult *result, char text[SIGNATURE_SIZE])
 
 /* The caller owns the result. */
 static char *
+without_evidence(const char *check, const char *message)
+{
+    const char *rows = signature_alike(check, "workload", true) ||
+                               signature_alike(check, "node-exit", true)
+                           ? strstr(message, SCRIPT_OPERATION_EVIDENCE)
+                           : NULL;
+
+    return g_strndup(message, rows ? (gsize)(rows - message) : strlen(message));
+}
+
+/* The caller owns the result. */
+static char *
 with_secrets(const RunViolation *violation)
 {
     g_autoptr(GString) whole = g_string_new(violation->check);
@@ -86,7 +101,10 @@ with_secrets(const RunViolation *violation)
                              criterion_parse(parts[0], &criterion, NULL))) {
         g_string_append(whole, parts[0]);
     } else {
-        without_numbers(violation->message, whole);
+        g_autofree char *message =
+            without_evidence(violation->check, violation->message);
+
+        without_numbers(message, whole);
     }
     return signature_portable(whole->str);
 }
@@ -215,7 +233,24 @@ signature_headline(const char *signature, const char *message)
                              G_REGEX_RAW, 0) &&
         !is_of_message(signature, signature, message);
 
-    return g_strdup(reported ? strchr(signature, ' ') + 1 : message);
+    return reported ? g_strdup(strchr(signature, ' ') + 1)
+                    : without_evidence(signature, message);
+}
+
+char *
+signature_older_words(const char *message)
+{
+    g_autofree char *plain = without_evidence("workload", message);
+    g_autoptr(GRegex) split =
+        g_regex_new("(^|(?<=seedbed-replicas: ))(a replica stays behind|the "
+                    "replicas have diverged)$",
+                    G_REGEX_RAW, 0, NULL);
+
+    /* A difference ranked above a lost entry. */
+    return g_str_has_prefix(message + strlen(plain), SCRIPT_OPERATION_EVIDENCE
+                            "the replicas also differ")
+               ? g_strdup(DIFFER)
+               : g_regex_replace_literal(split, plain, -1, 0, DIFFER, 0, NULL);
 }
 
 bool
@@ -226,10 +261,20 @@ signature_was(const char *stored, const char *signature, const char *message)
         "log-violation", "maelstrom-protocol", NULL};
     g_autofree char *check = g_strndup(stored, strcspn(stored, " :"));
     g_autofree char *start = NULL, *former = NULL;
-    const char *rest = strstr(stored, ": "), *line = strstr(message, LAST_LINE);
+    g_autofree char *plain = without_evidence(signature, message);
+    const char *rest = strstr(stored, ": "), *line = strstr(plain, LAST_LINE);
 
     if (mask_hides_difference(stored, signature)) {
         return true;
+    }
+    if (g_str_has_suffix(stored, DIFFER) && strcmp(stored, signature) != 0) {
+        bool own = signature_alike(signature, "workload", true);
+        g_autofree char *older =
+            signature_older_words(own ? message : signature);
+
+        if (strcmp(older, own && rest != NULL ? rest + 2 : stored) == 0) {
+            return true;
+        }
     }
     if (rest == NULL || !signature_alike(stored, signature, true)) {
         /* The events of `go test -json` were not read. */
@@ -242,12 +287,12 @@ signature_was(const char *stored, const char *signature, const char *message)
         return signature_is_named(signature, check, rest + 2) ||
                was_sanitizer(stored, signature);
     }
-    start = g_strndup(message, line == NULL
-                                   ? strlen(message)
-                                   : (size_t)(line - message) +
-                                         strlen(LAST_LINE) + LAST_LINE_SIZE);
+    start =
+        g_strndup(plain, line == NULL ? strlen(plain)
+                                      : (size_t)(line - plain) +
+                                            strlen(LAST_LINE) + LAST_LINE_SIZE);
     former = signature_of_message(start);
-    return is_of_message(stored, signature, message) ||
+    return is_of_message(stored, signature, plain) ||
            strcmp(rest + 2, former) == 0 ||
            strcmp(rest + 2, g_strchomp(former)) == 0;
 }

@@ -48,9 +48,13 @@ bool signature_was(const char *stored, const char *signature,
 /* The part of signature_was() for a package of Go that fails outside a test,
  * and for a sanitizer's report in a step program. */
 bool signature_was_exit(const char *stored, const char *signature);
-/* Returns the @message of a failure with @signature for a summary. If a program
- * has reported an exception, its service and exception stand in its place. The
- * caller owns the text. */
+/* Returns the message that older builds gave to a failure of a workload or of
+ * seedbed-replicas. Also converts the signature of the latter. Returns other
+ * texts unchanged. The caller owns the result. */
+char *signature_older_words(const char *message);
+/* Returns the @message of a failure with @signature for a summary, without a
+ * workload's rows. If a program has reported an exception, its service and
+ * exception stand in its place. The caller owns the text. */
 char *signature_headline(const char *signature, const char *message);
 /* Returns @message with a '#' for each part that depends on the seed. The
  * caller owns it. */

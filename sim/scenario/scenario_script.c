@@ -279,7 +279,8 @@ judge_setting(const char *users, const char *key, const char *value)
         const char *key, *users, *values; /* patterns; values NULL: a time */
         const char *expected;
     } all[] = {
-        {"driver", "inserts|replicas", "^http$", "http, or your own module"},
+        {"driver", "entries|inserts|replicas", "^http$",
+         "http, or your own module"},
         {"driver", "appends|bank", "^(?!http$)", "a driver with transactions"},
         {"driver", "registers", "", NULL},
         {"address", "", "^[\\w.-]+(:\\d+){1,2}$", "HOST:PORT, such as n1:5432"},
@@ -292,15 +293,22 @@ judge_setting(const char *users, const char *key, const char *value)
         {"consistency", "appends", "^[\\w.,=-]+$",
          "levels, with commas and no spaces"},
         {"serializable", "etcd", "^(true|false)$", "true or false"},
-        {"think", "", NULL, "a time such as 0..50 ms"},
+        {"think", "^(?!entries)", NULL, "a time such as 0..50 ms"},
         {"finish", "", NULL, "a time such as 30 s"},
         {"patience", "", NULL, "a time such as 20 s"},
         {"port", "http", "^[1-9]\\d{0,4}$", "a port"},
         {"setup", "http", REQUEST("(?!)"), A_REQUEST "no placeholder"},
-        {"add", "inserts", HAS("value") REQUEST("value"), A_REQUEST "{value}"},
-        {"list", "inserts|replicas", REQUEST("(?!)"),
+        {"add", "entries|inserts", HAS("value") REQUEST("value"),
+         A_REQUEST "{value}"},
+        {"list", "entries|inserts|replicas", REQUEST("(?!)"),
          A_REQUEST "no placeholder"},
-        {"sort", "inserts|replicas", "^(true|false)$", "true or false"},
+        {"sort", "entries|inserts|replicas", "^(true|false)$", "true or false"},
+        {"read", "entries", REQUEST("(?!)"), A_REQUEST "no placeholder"},
+        {"reads", "entries", "^(linearizable|stale)$", "linearizable or stale"},
+        {"loses", "entries", "^(nothing|newest|any)$",
+         "nothing, newest or any"},
+        {"size", "entries", "^(1[3-9]|[2-9]\\d|[1-9]\\d{2,4})$",
+         "13 to 99999 bytes"},
         {"read", "registers on http", HAS("key") REQUEST("key"),
          A_REQUEST "{key}"},
         {"write", "registers on http",
@@ -381,7 +389,7 @@ scenario_script_read(ScenarioReader *reader, const Scenario *scenario,
     if (key == WORKLOAD) {
         const char *workload =
             read_module(reader, scenario, item, "workload",
-                        "registers, appends, bank, inserts, replicas");
+                        "registers, appends, bank, entries, inserts, replicas");
         const char *driver =
             workload == NULL
                 ? NULL

@@ -215,6 +215,10 @@ function store.list(_, node)
 end
 
 work.with_history(store)
+store.read_all = settings.read and function()
+  local answer = ask("read", {})
+  return settings["read.at"] and values_at("read", settings["read.at"], answer) or {answer.body}
+end
 function store:cas(key, _, new) self:put(key, new) end -- There is no template for a swap.
 
 -- A wrong template would look like a lost write later. The zeros notice a server that makes numbers of values.

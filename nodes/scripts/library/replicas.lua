@@ -5,26 +5,61 @@ local core = require "seedbed.core"
 local work = require "workload-steps"
 
 local PAUSE, ROWS_SHOWN = duration("500 ms"), 5
+-- signature_older_words() knows these words, and "the replicas also differ".
+local BEHIND, DIVERGED = "a replica stays behind", "the replicas have diverged"
 
 local function doubt(why) core.probe("script", why, 0, client.VERDICT) end
-local function cut(row) return row:sub(1, 200) end
+
+-- Returns a part of `row` that shows where it begins to differ from `other`.
+local function cut(row, other)
+  local same = 0
+  while other and same < #row and row:byte(same + 1) == other:byte(same + 1) do same = same + 1 end
+  if #row > 160 and same > 100 then row = row:sub(1, 60) .. "..." .. row:sub(same - 20) end
+  return row == "" and '""' or (#row > 160 and row:sub(1, 160) .. "..." or row):gsub("\n", " ")
+end
+
+-- Returns true if adding rows to `short` can give `long`. Only a sorted list gets new rows before its end.
+local function is_behind(short, long)
+  local found, sorted, gap = 0, true, false
+  for index, row in ipairs(long) do
+    sorted = sorted and row >= (long[index - 1] or row)
+    if row == short[found + 1] then found, gap = found + 1, found + 1 < index end
+  end
+  return found == #short and (sorted or not gap)
+end
 
 -- Returns nil if the replicas `a` and `b` have equal rows. Otherwise returns a message and the rows that differ.
 local function difference(rows, a, b)
+  assert(#rows[a] <= #rows[b])
   local first = 1
   while rows[a][first] and rows[a][first] == rows[b][first] do first = first + 1 end
   if rows[a][first] == rows[b][first] then return nil end
   local lines = {}
-  for node, other in pairs{[a] = b, [b] = a} do
-    local has, most = {}, #lines + 1 + ROWS_SHOWN
-    for _, row in ipairs(rows[other]) do has[row] = true end
-    lines[#lines + 1] =
-      ("n%d has %d rows; row %d: %s"):format(node, #rows[node], first, cut(rows[node][first] or "none"))
-    for _, row in ipairs(rows[node]) do
-      if not has[row] and #lines < most then lines[#lines + 1] = ("only on n%d: %s"):format(node, cut(row)) end
+  for index, node in ipairs{a, b} do
+    local own, other, has, shown = rows[node], rows[a + b - node], {}, 0
+    local row = own[first] and cut(own[first], other[first]) or "none"
+    table.insert(lines, index, ("n%d has %d rows; row %d: %s"):format(node, #own, first, row))
+    for _, one in ipairs(other) do has[one] = true end
+    for _, one in ipairs(own) do
+      if not has[one] and shown < ROWS_SHOWN then
+        lines[#lines + 1], shown = ("only on n%d: %s"):format(node, cut(one)), shown + 1
+      end
     end
   end
-  return "the replicas differ in their rows, or in the order of them", lines
+  return is_behind(rows[a], rows[b]) and BEHIND or DIVERGED, lines
+end
+
+-- Compares each replica with the longest. Returns the worst difference, or nil.
+local function worst_difference(rows)
+  local longest, why, lines
+  for node, list in pairs(rows) do
+    if not longest or #list > #rows[longest] then longest = node end
+  end
+  for node in pairs(rows) do
+    local wrong, details = difference(rows, node, longest)
+    if wrong and wrong ~= why and why ~= DIVERGED then why, lines = wrong, details end
+  end
+  return why, lines
 end
 
 -- Returns the rows by node, and why the first node without rows has none.
@@ -46,19 +81,19 @@ return function(store, judge)
   local patience, known, changed_at, changes = duration(config.patience or "20 s"), {}, now(), 0
   while true do
     local rows, silent = read_all(store)
-    local total, changed, why, lines, final, first = 0, false, nil, nil, nil, nil
+    local total, changed, final = 0, false, nil
+    local why, lines = worst_difference(rows)
     for node, list in pairs(rows) do
       local text = table.concat(list, "\n")
       changed, known[node], total = changed or text ~= known[node], text, total + #list
-      first = first or node
-      if not why then why, lines = difference(rows, first, node) end
     end
     if judge then
       local wrong, details, certain = judge(rows)
-      if wrong and (certain or not why) then why, lines, final = wrong, details, certain end
+      if wrong and why and not certain then table.insert(details, 1, "the replicas also differ") end
+      if wrong then why, lines, final = wrong, details, certain end
     end
     if silent and not why then why, lines = "a replica does not answer", silent end
-    if not why and total > 0 then return count("rows_compared", total) end
+    if not why and (total > 0 or judge) then return count("rows_compared", total) end
 
     if changed then changed_at, changes = now(), changes + 1 end
     local late = now() - changed_at >= patience

@@ -31,6 +31,8 @@
  * lines after the first are rows that show the violation. A third value
  * is how long no fault must have been in force for the violation to count. */
 #define SCRIPT_OPERATION_VERDICT 125u
+/* In a violation's message, precedes a workload's rows or a node's error. */
+#define SCRIPT_OPERATION_EVIDENCE "; evidence: "
 
 /* Further values of SCRIPT_OPERATION_BEGUN. */
 enum {

@@ -21,15 +21,31 @@ describe() {
               print node " has " count + 0 " rows; row " i ": " (i > count ? "none" : own[i]) only }' "$rows/$2" "$rows/$1"
 }
 
+# Returns 0 if adding rows to node $1 can give those of node $2. Only sorted rows get new ones before their end.
+is_behind() {
+    LC_ALL=C awk 'FILENAME == ARGV[1] { short[++count] = $0; next }
+        FNR > 1 && $0 "" < last { unsorted = 1 }
+        { last = $0 "" }
+        found < count && last == short[found + 1] "" && ++found < FNR { gap = 1 }
+        END { exit found < count || gap && unsorted }' "$rows/$1" "$rows/$2"
+}
+
 # Returns 0 if the nodes agree. Otherwise sets `why`, and prints the details.
 compare() {
+    why="a replica does not answer" longest=$1 answered='' odd=''
     for node; do
-        why="a replica does not answer"
         timeout -s KILL 10 sh -c "$(printf '%s\n' "$template" | sed "s/{node}/$node/g")" >"$rows/$node" ||
-            { echo "$node: the command ended with status $?" && return 1; }
-        why="the replicas differ in their rows, or in the order of them"
-        cmp -s "$rows/$1" "$rows/$node" || { describe "$1" "$node"; describe "$node" "$1"; return 1; }
+            { echo "$node: the command ended with status $?" && break; }
+        [ "$(grep -c '' "$rows/$node")" -le "$(grep -c '' "$rows/$longest")" ] || longest=$node
+        answered="$answered $node"
     done
+    for node in $answered; do
+        ! cmp -s "$rows/$node" "$rows/$longest" || continue
+        odd=$node why="a replica stays behind"
+        is_behind "$node" "$longest" || { why="the replicas have diverged" && break; }
+    done
+    [ -z "$odd" ] || { describe "$odd" "$longest"; describe "$longest" "$odd"; return 1; }
+    [ "$answered" = " $*" ] || return 1
     why="nothing was compared: the command prints no row for any replica"
     grep -q '[^[:space:]]' "$rows/$1"
 }

@@ -19,6 +19,7 @@
 
 #define SCRIPT_METRICS_MAX   128u
 #define SUMMARY_METRICS_SIZE 1000u /* bytes of their lines */
+#define MESSAGE_SIZE         500u  /* bytes that a run keeps of a message */
 #define CHECK                "script-error"
 
 typedef struct ScriptMetric {
@@ -71,7 +72,7 @@ typedef struct ScriptChecks {
      * prefix of their metrics. */
     GHashTable *times;
     char *traceback; /* of the first error, or NULL */
-    char *rows;      /* that show the first violation of a workload, or NULL */
+    char *rows;      /* that show the violations of a workload, or NULL */
     WaitTrend trend; /* of the operations of load{} that began */
     bool counted_ok; /* the operation whose time comes next has succeeded */
     int faults_in_force;
@@ -298,6 +299,26 @@ script_checks_fail(void *family, const char *check, NodeId host, Slice error)
     }
 }
 
+/* @rows has the lines that show the violation, each after a newline. */
+static void
+violate_with_rows(ScriptChecks *self, NodeId host, const char *why,
+                  const char *rows)
+{
+    g_autofree char *earlier = self->rows;
+    g_autoptr(GString) line = g_string_new(rows + 1);
+    const char *end;
+
+    g_assert(rows[0] == '\n');
+    self->rows = g_strconcat(
+        earlier ?: "", strstr(earlier ?: "", rows) == NULL ? rows : "", NULL);
+    g_string_replace(line, "\n", "; ", 0);
+    g_string_prepend(g_string_prepend(line, SCRIPT_OPERATION_EVIDENCE), why);
+    g_utf8_validate_len(line->str, MIN(line->len, MESSAGE_SIZE), &end);
+    checks_violate(self->checks, "workload", host, "%.*s%s",
+                   (int)(end - line->str), line->str,
+                   *end != '\0' ? "..." : "");
+}
+
 static void
 on_probe(ScriptChecks *self, NodeId host, const Effect *probe)
 {
@@ -323,13 +344,14 @@ on_probe(ScriptChecks *self, NodeId host, const Effect *probe)
         } else if (probe->probe.count < 3 ||
                    (self->faults_in_force == 0 &&
                     checks_now(self->checks) - self->fault_at >= values[2])) {
-            char *rows = values[0] == 2 ? strchr(text, '\n') : NULL;
+            size_t size = strcspn(text, "\n");
+            g_autofree char *why = g_strndup(text, size);
 
-            if (rows != NULL) {
-                self->rows = self->rows ?: g_strdup(rows);
-                *rows = '\0';
+            if (values[0] == 2 && text[size] != '\0') {
+                violate_with_rows(self, host, why, text + size);
+            } else {
+                checks_violate(self->checks, "workload", host, "%s", text);
             }
-            checks_violate(self->checks, "workload", host, "%s", text);
         }
         break;
     case SCRIPT_OPERATION_BEGUN:

@@ -140,8 +140,8 @@ results_known_read(Results *results, GError **error)
     }
     list = results_prepare(
         results,
-        "SELECT name, reason, count(seed), min(seed), entry FROM known_entries"
-        "  LEFT JOIN known_failures USING(entry)"
+        "SELECT name, reason, count(seed), min(seed), entry, variant"
+        "  FROM known_entries LEFT JOIN known_failures USING(entry)"
         "  GROUP BY entry ORDER BY count(seed) DESC, entry",
         error);
     while (list != NULL && sqlite3_step(list) == SQLITE_ROW) {
@@ -149,7 +149,8 @@ results_known_read(Results *results, GError **error)
                             g_strchomp(g_strdup(results_column(list, 1))),
                             (uint64_t)sqlite3_column_int64(list, 2),
                             (uint64_t)sqlite3_column_int64(list, 3),
-                            (uint64_t)sqlite3_column_int64(list, 4)};
+                            (uint64_t)sqlite3_column_int64(list, 4),
+                            (unsigned)sqlite3_column_int(list, 5)};
 
         g_array_append_val(all, one);
     }

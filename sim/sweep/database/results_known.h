@@ -15,6 +15,7 @@
 typedef struct ResultsKnown {
     char *name, *reason;
     uint64_t runs, first_seed, entry;
+    unsigned first_variant; /* of the run with first_seed */
 } ResultsKnown;
 
 /* Stores the entries of @known, which may be NULL, for @scenario. If they have

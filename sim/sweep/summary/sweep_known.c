@@ -3,11 +3,28 @@
 #include "sim/sweep/summary/sweep_known.h"
 
 #include <inttypes.h>
+#include <string.h>
 
+#include "sim/sweep/sweep_job.h"
 #include "sim/util/json_text.h"
 
 /* The most new entries that are printed. summary.json has all of them. */
 #define NEW_SHOWN 32u
+
+void
+sweep_known_print_options(FILE *stream, const SweepSummary *summary,
+                          unsigned variant, uint64_t seed)
+{
+    g_autofree char *command =
+        sweep_job_command(summary->options, &(SweepUnit){variant, seed}, "run");
+    g_autofree char *plain = g_strdup_printf(" --seed %" PRIu64, seed);
+    const char *options = strstr(command, " --seed ");
+
+    g_assert(options != NULL);
+    if (strcmp(options, plain) != 0) {
+        fprintf(stream, "; seed %" PRIu64 " needs:%s", seed, options);
+    }
+}
 
 bool
 sweep_known_occurred(const SweepSummary *summary)
@@ -48,9 +65,12 @@ sweep_known_print(FILE *stream, const SweepSummary *summary)
             fputs("<- did not occur; if it is fixed, remove its entry\n",
                   stream);
         } else {
-            fprintf(stream, "%" PRIu64 " run%s, such as seed %" PRIu64 ": %s\n",
+            fprintf(stream, "%" PRIu64 " run%s, such as seed %" PRIu64 ": %s",
                     one->runs, one->runs == 1 ? "" : "s", one->first_seed,
                     one->reason);
+            sweep_known_print_options(stream, summary, one->first_variant,
+                                      one->first_seed);
+            fputc('\n', stream);
         }
     }
 }

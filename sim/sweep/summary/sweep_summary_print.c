@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/sweep/merge/merge.h"
+#include "nodes/scripts/modules/script_operation.h"
 #include "sim/run/stall_output.h"
 #include "sim/sweep/sweep_job.h"
 #include "sim/sweep/summary/sweep_known.h"
@@ -14,13 +15,12 @@
 #define WIDTH  79u
 #define INDENT 13u
 /* The most entries that are printed. summary.json has all of them. */
-#define GROUPS_SHOWN    4u /* kinds of failures; reasons of unknown verdicts */
-#define VARIANTS_SHOWN  24u
-#define METRICS_SHOWN   8u
-#define NEVER_SHOWN     8u  /* facts, or sites */
-#define IDLE_SHOWN      4u  /* lines about invariants */
-#define TESTS_SHOWN     12u /* if all of them always passed */
-#define SIGNATURE_SHOWN 300 /* bytes of a signature */
+#define GROUPS_SHOWN   4u /* kinds of failures; reasons of unknown verdicts */
+#define VARIANTS_SHOWN 24u
+#define METRICS_SHOWN  8u
+#define NEVER_SHOWN    8u  /* facts, or sites */
+#define IDLE_SHOWN     4u  /* lines about invariants */
+#define TESTS_SHOWN    12u /* if all of them always passed */
 /* Above this chance, nearly every seed shows a new state. */
 #define CHANCE_SURE 0.99
 
@@ -123,9 +123,12 @@ sweep_summary_print_tested(FILE *stream, const SweepSummary *summary)
 
         fprintf(stream,
                 "  %-11s %" PRIu64 " of %" PRIu64 " runs, such as seed %" PRIu64
-                ": %s\n",
+                ": %s",
                 i == 0 ? "excused" : "", one->count,
                 sweep_summary_runs(summary), one->first_seed, one->message);
+        sweep_known_print_options(stream, summary, one->first_variant,
+                                  one->first_seed);
+        fputc('\n', stream);
     }
     print_idle(stream, summary);
     print_rates(stream, summary);
@@ -281,14 +284,14 @@ print_groups(FILE *stream, const SweepSummary *summary)
         double missed = g_array_index(summary->missed, double, i);
 
         if (missed <= SWEEP_SUMMARY_RESOLVED) {
-            fprintf(stream, "  resolved    %.*s\n", SIGNATURE_SHOWN, signature);
+            fprintf(stream, "  resolved    %s\n", signature);
         } else {
             fprintf(
                 stream,
-                "  not seen    %.*s\n              perhaps by chance: if "
+                "  not seen    %s\n              perhaps by chance: if "
                 "it is as rare as before, this many\n              passed runs "
                 "miss it with probability %.2f\n",
-                SIGNATURE_SHOWN, signature, missed);
+                signature, missed);
         }
     }
     if (summary->resolved->len > 0) {
@@ -329,19 +332,24 @@ print_group(FILE *stream, const SweepSummary *summary, unsigned at)
                            ? strchr(group->signature, ':')
                            : NULL;
     const char *unit = unit_word(summary);
+    const char *rows = g_str_has_prefix(group->signature, "workload: ")
+                           ? strstr(group->message, SCRIPT_OPERATION_EVIDENCE)
+                           : NULL;
     g_autofree char *command =
         !odd && group->capsule_variant != 0 && !summary->options->no_capsules
             ? shell_word_replay(capsule)
             : sweep_job_command(summary->options, &fastest, verb);
 
-    fprintf(stream, "  %.*s\n", SIGNATURE_SHOWN, group->signature);
+    fprintf(stream, "  %s\n", group->signature);
     /* The signature of a test or a property lacks the values. */
     if (name != NULL && strcmp(group->message, name + 2) != 0) {
         const char *rest = strstr(group->message, ": ");
 
         fprintf(stream, "    %s\n", rest != NULL ? rest + 2 : group->message);
+    } else if (rows != NULL) {
+        fprintf(stream, "    %s\n", rows + strlen("; "));
     } else if (strchr(group->signature, '#') != NULL) {
-        fprintf(stream, "    such as: %.*s\n", SIGNATURE_SHOWN, group->message);
+        fprintf(stream, "    such as: %s\n", group->message);
     }
     fprintf(stream,
             "    %s%" PRIu64 " %s%s, first seed %" PRIu64 ", fastest %" PRIu64
@@ -354,6 +362,13 @@ print_group(FILE *stream, const SweepSummary *summary, unsigned at)
     if (summary->options->variant_count > 1) {
         fprintf(stream, " with %s",
                 summary->options->variants[group->fastest_variant - 1].name);
+    }
+    sweep_known_print_options(stream, summary, group->first_variant,
+                              group->first_seed);
+    if (fastest.seed != group->first_seed &&
+        results_try(fastest.seed) != NULL) {
+        sweep_known_print_options(stream, summary, fastest.variant,
+                                  fastest.seed);
     }
     if (sweep_known_without_faults(summary, group)) {
         fputs("\n    it also fails without faults", stream);

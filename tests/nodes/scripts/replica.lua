@@ -27,6 +27,7 @@ local function answer(path, body)
   if not good then return 502, got end
   if path ~= "/list" or me.id ~= 3 then return got.status, got.body end
   local own = json.decode(got.body).rows
+  if config.rows then return 200, '{"rows": ' .. config.rows .. "}" end
   if bug == "diverge" then own[#own + 1] = "stray" end
   if bug == "order" and #own > 1 then own[1], own[2] = own[2], own[1] end
   if bug == "lag" and now() < duration("3 s") then own[#own] = nil end

@@ -79,6 +79,10 @@ scenario "$replicas" "{script: 'require(\"http\").post(\"n1:80\", \"/add\", \"a\
 run 0 none
 run 1 diverge
 says '^  rows        n1 has 1 rows; row 2: none$'
+for rows in '["a", ""]' '["a", null]'; do
+    expect 1 "$seedbed" run s.yaml --no-out "--set=nodes.config.rows='$rows'"
+    says 'n3 has 2 rows'
+done
 
 scenario "{count: 2, workload: registers, config: {$http, finish: 2 s, read: 'GET /kv/{key}',
     write: 'PUT /kv/{key} {\"text\": \"{value}\"}'}}"

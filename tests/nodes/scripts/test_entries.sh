@@ -1,0 +1,139 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# The workload `entries`, and the kinds and evidence of replicas that differ.
+# shellcheck disable=SC2154  # command.sh sets the variables
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+disable_tools gnuplot
+
+cd "$folder"
+cp "$srcdir/tests/nodes/scripts/entries.yaml" "$srcdir/tests/nodes/scripts/log-store.lua" .
+bug=--set=nodes.config.bug promise=--set=clients.0.config lossy=--set=nodes.config.sync=false
+# sweep STATUS SEEDS [OPTION...]
+sweep() {
+    status=$1 seeds=$2
+    shift 2
+    rm -rf found
+    expect "$status" "$seedbed" sweep entries.yaml --seeds "$seeds" --jobs 1 --out found "$@"
+}
+# shows PATTERN SEED [OPTION...]: some seed prints the pattern. Trying SEED first only saves time.
+shows() {
+    pattern=$1 first=$2
+    shift 2
+    for seed in "$first" $(seq 40); do
+        "$seedbed" run entries.yaml --no-out --seed "$seed" "$@" >stdout || true
+        ! grep -qE "$pattern" stdout || return 0
+    done
+    fail "no seed says '$pattern': $*"
+}
+# finds KIND SEED [OPTION...]
+finds() {
+    kind=$1
+    shift
+    shows "^  workload at .*: $kind\$" "$@"
+    says '^  rows  '
+}
+
+# A store is not blamed for what it does not promise.
+seeds=$(sample_or_all 6..7 1..100)
+sweep 0 "$seeds"
+sweep 0 "$seeds" "$bug=stale" "$promise.reads=stale"
+sweep 0 "$seeds" "$lossy" "$promise.loses=newest"
+shows 'entries_lost [1-9]' 6 "$lossy" "$promise.loses=newest"
+says '^PASS'
+shows 'entries_lost [1-9]' 6 "$bug=hole" "$promise.loses=any"
+says '^PASS'
+
+finds 'an acknowledged entry is lost' 6 "$lossy"
+finds 'an acknowledged entry is lost' 6 "$lossy" "$promise.reads=stale"
+finds 'an entry is lost, but a newer one is kept' 6 "$bug=hole" "$promise.loses=newest"
+finds 'a read is stale' 6 "$bug=stale"
+finds 'a read is stale' 6 "$bug=stale" "$promise.loses=newest"
+finds 'an entry was applied twice' 11 "$bug=twice"
+finds 'an entry is damaged' 6 "$bug=damage"
+finds 'the replicas have diverged' 7 "$bug=diverge"
+sed 's|read: GET /read,||' entries.yaml >less.yaml
+expect 1 "$seedbed" run less.yaml --no-out --seed 6
+says ': a read is stale$'
+# These need a read just after a restart, and no write after the last fault.
+finds 'a read is stale' 11 "$bug=early"
+finds 'a replica stays behind' 6 "$bug=behind"
+
+# Nothing passes without a promise, or with a request that shows no entry.
+for key in reads loses; do
+    sed "s/$key: [a-z]*,//" entries.yaml >less.yaml
+    expect 2 "$seedbed" run less.yaml --no-out
+    says 'state what the store promises'
+done
+for wrong in read.at=other finish=1ms; do
+    expect 2 "$seedbed" run entries.yaml --no-out "$promise.$wrong"
+    says "config\\.${wrong%%[.=]*}"
+done
+expect 254 "$seedbed" run entries.yaml --no-out "$promise.loses=some"
+
+# A printed seed comes with its options, and the evidence is everywhere.
+sweep 1 7..7 "$bug=diverge" --guided
+says '^    evidence: n3 has [0-9]+ rows; row 4: 7'
+grep -q 'n3 has [0-9]* rows; row 4' found/failures/*/run.json
+grep -q 'n3 has [0-9]* rows; row 4' found/failures/*/report.html
+eval "expect 1 \"\$seedbed\" run entries.yaml $(sed -n 's/.*; seed 7 needs://p' stdout) --out again"
+[ "$(grep '"digest"' again/run.json)" = "$(grep '"digest"' found/failures/*/run.json)" ] || fail "another run"
+
+# This driver's lists are in config.n1 and config.n2. With `fork`, each read lacks another entry that is under way.
+cat >rows.lua <<'END'
+local all, open, reads = {}, {}, 0
+return {store = function()
+  return {add = function(_, value)
+    all[#all + 1], open[value] = value, true
+    sleep(config.fork and "500 ms" or 0)
+    open[value] = nil
+  end, list = function(_, node)
+    local rows, gap = {}, config.gap and #all + 1
+    sleep(gap and #all > 0 and "500 ms" or 0)
+    reads = reads + 1
+    for row in (config["n" .. node] or ""):gmatch("%S+") do rows[#rows + 1] = row:gsub("_", ("x"):rep(300)) end
+    for index, value in ipairs(all) do
+      local hidden = config.fork and open[value] and (index + reads) % 2 == 0 or index == (gap or config.drop)
+      if not hidden then rows[#rows + 1] = value end
+    end
+    sleep(config.fork and "100 ms" or 0)
+    return rows
+  end}
+end}
+END
+cat >rows.yaml <<'END'
+duration: 60 s
+nodes: {count: 2, script: sleep(0)}
+clients: [{workload: replicas, config: {driver: rows, patience: 2 s, finish: 2 s}}]
+end_when: [clients]
+expect: {linearizable: false}
+END
+expect 1 "$seedbed" sweep rows.yaml --seeds 1..6 --jobs 1 --no-out --set clients.0.workload=entries \
+    "$promise.fork=true" "$promise.reads=linearizable" "$promise.loses=nothing" "$promise.finish=5s"
+says 'two reads contradict each other'
+# A slow read lacks an entry that is acknowledged during it, but has a later one.
+expect 1 "$seedbed" run rows.yaml --no-out --set clients.0.workload=entries \
+    "$promise.gap=true" "$promise.reads=linearizable" "$promise.loses=nothing"
+says ': a read is stale$'
+
+# The entries of older versions accept what they accepted then, and no more.
+echo '- {kind: "workload: the replicas differ in their rows, or in the order of them", message: them$, reason: old}' >differ.yaml
+echo '- {kind: "workload: an acknowledged entry is lost", message: lost$, reason: old}' >lost.yaml
+# rows KIND KNOWN N1 N2 [OPTION...]
+rows() {
+    kind=$1 known=$2 first=$3 second=$4
+    shift 4
+    set -- "$seedbed" run rows.yaml --no-out "$promise.n1=$first" "$promise.n2=$second" "$@"
+    "$@" --known "$known" | grep -q '^  known: ' || fail "$known does not accept: $*"
+    expect 1 "$@"
+    says "^  workload at .*: $kind\$"
+}
+rows 'a replica stays behind' differ.yaml 'c b a' 'c b'
+rows 'a replica stays behind' differ.yaml 'a c' 'a b c'
+rows 'the replicas have diverged' differ.yaml 'c a' 'c b a'
+rows 'the replicas have diverged' differ.yaml 'a _y' 'a _z'
+says 'n1 has 2 rows; row 2: x+\.\.\.x+y$'
+set -- --set clients.0.workload=inserts "$promise.drop=5"
+rows 'an acknowledged entry is lost' differ.yaml a b "$@"
+rows 'an acknowledged entry is lost' lost.yaml a a "$@"
+expect 1 "$seedbed" run rows.yaml --no-out --known differ.yaml "$@"
