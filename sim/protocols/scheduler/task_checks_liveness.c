@@ -186,17 +186,6 @@ look(void *family)
     checks_alarm(checks, live->look_at);
 }
 
-/* It does not matter that @node has led alone while its clock was right. */
-static void
-note_wrong_clock(Liveness *live, NodeId node)
-{
-    if (!node_set_has(&live->wrong, node) &&
-        node_set_count(&live->ledger->audit->raft.voters) > 1) {
-        node_set_remove(&live->ledger->alone, node);
-    }
-    node_set_add(&live->wrong, node);
-}
-
 static void
 on_fact(void *family, const Fact *fact)
 {
@@ -206,7 +195,7 @@ on_fact(void *family, const Fact *fact)
 
     if (fact->kind == FACT_CLOCK) {
         if (fact->node <= NODE_SET_MAX && ABS(fact->ahead_ns) > (int64_t)SKEW) {
-            note_wrong_clock(live, fact->node);
+            node_set_add(&live->wrong, fact->node);
         }
     } else if (fact->fault_kind == FAULT_HEAL_CORE && fact->hosts != NULL &&
                live->core == NULL) {

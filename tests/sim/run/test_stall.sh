@@ -279,7 +279,8 @@ echo '{duration: 60 s, nodes: {count: 2, program: swim}, expect: {views_within: 
 expect 1 "$seedbed" run swim.yaml --no-out --bug swim-never-merges \
     --set 'faults.timed=[{at: 5 s, kind: partition, nodes: n2, for: 30 s}]'
 says '^  member [12] +runs, but is (falsely )?dead for n[12]'
-expect 1 "$seedbed" run tasks.yaml --no-out --bug clock-behind-leads --set 'expect={liveness: {within: 10 s, lasting: true}}' \
+expect 1 "$seedbed" run tasks.yaml --no-out --bug clock-behind-leads --set duration=25s \
+    --set 'expect={liveness: {within: 10 s, lasting: true}}' \
     --set 'nodes={count: 3, program: cluster, config: {founders: 3}}' \
     --set 'clients=[{program: cluster-tasks, think: 5 s, config: {tasks: 1, recurring: 100%}}, {program: kv, think: 1 s}]' \
     --set 'faults.timed=[{at: 3 s, kind: clock-step, nodes: leader, amount: -1 h}, {at: 4 s, kind: heal-core, nodes: followers}]'
