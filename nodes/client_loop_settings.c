@@ -17,7 +17,7 @@ client_loop_new(const NodeSetup *setup, const ClientProtocol *protocol,
 {
     ClientLoop *loop = g_new0(ClientLoop, 1);
     ConfigKey all[OWN_KEYS + 48] = {
-        {"clients", CONFIG_COUNT, &loop->clients, 1, NODE_ID_MAX, ""},
+        {"clients", CONFIG_COUNT, &loop->clients, 1, NODE_ID_SIMULATED_MAX, ""},
         {"timeout", CONFIG_DURATION, &loop->timeout, 1, TIME_MAX, ""},
         {"start", CONFIG_DURATION, &loop->start, 0, TIME_MAX, ""},
         {"stop", CONFIG_DURATION, &loop->stop, 0, TIME_MAX, ""},

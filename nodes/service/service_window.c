@@ -15,7 +15,8 @@
  * base time is trusted during one. */
 #define LIMIT_WAITS 4u
 #define BASE_WAITS  16u
-/* A longer base time lowers the rate by this factor, but a queue does not. */
+/* If the rate drops by this factor, the base time has grown. A queue does not
+ * lower the rate. */
 #define DROP 6u
 /* A commit may take two base times, because it may just miss a sync. A snapshot
  * and a full inflight_max can each double that, which must not begin a series

@@ -122,9 +122,9 @@ typedef struct CellLink {
     /* For TCP's packets that are no events: */
     LossState unseen_loss;
     Stream unseen;
-    SimTime handshake;   /* a dial's round trip, until TCP has taken it */
-    struct Dial *dial;   /* NULL unless its datagrams' connection is failing */
-    uint64_t trimmed_at; /* its packet_count at the last trim, or 0 */
+    SimTime handshake; /* a dial's round trip, until TCP has taken it */
+    struct Dial *dial; /* NULL unless its datagrams' connection is failing */
+    uint64_t packets_at_trim; /* 0 before the first trim */
 } CellLink;
 
 /* Above so many nodes, a link for each pair would take most of the memory. */

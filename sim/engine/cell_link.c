@@ -7,6 +7,8 @@
 
 /* A trim is due after so many new links, and a quarter of the old ones. */
 #define TRIM_AFTER 4u
+/* A link that has been busy for so long may be the busiest part of the run. */
+#define NOTABLE_USAGE (50 * SIM_MS)
 
 static void draw(const Cell *cell, uint64_t owner, CellLink *link);
 static bool is_local(const Cell *cell, NodeId peer);
@@ -185,13 +187,14 @@ retire(Cell *cell, CellLink *link)
 static bool
 is_idle(Cell *cell, CellLink *link)
 {
-    bool rests = link->trimmed_at == link->link.packet_count;
+    bool rests = link->packets_at_trim == link->link.packet_count;
 
-    link->trimmed_at = link->link.packet_count;
+    link->packets_at_trim = link->link.packet_count;
     if (link->dial != NULL) {
         (void)tcp_dial_waits(cell, link);
     }
     return rests && link->dial == NULL && link->link.busy_until <= cell->now &&
+           link->link.usage.busy_ns < NOTABLE_USAGE &&
            !remembers(link->link.config);
 }
 
@@ -204,11 +207,11 @@ cell_links_trim(Cell *cell)
         StreamEnd *end = cell->streams->pdata[i];
         CellLink *link = cell_link_find(cell, link_peer(end->link));
 
-        if (link != NULL && link->trimmed_at == link->link.packet_count &&
+        if (link != NULL && link->packets_at_trim == link->link.packet_count &&
             tcp_datagram_is_idle(cell, end)) {
             tcp_drop(cell, end);
         } else if (link != NULL && !tcp_datagram_is_idle(cell, end)) {
-            link->trimmed_at = UINT64_MAX; /* it does not rest */
+            link->packets_at_trim = UINT64_MAX; /* it does not rest */
         }
     }
     for (unsigned i = 0; i <= links->mask; i++) {

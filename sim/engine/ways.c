@@ -244,9 +244,8 @@ ways_lead(Ways *ways, NodeId leader)
     ways->now.configs[0] = share(ways, &ways->scenario->links);
     add_regions(ways);
     for (unsigned i = 0; i < ways->scenario->rule_count; i++) {
-        uint8_t from[NODE_ID_SIMULATED_MAX + 1] = {0},
-                                             to[NODE_ID_SIMULATED_MAX + 1] = {
-                                                 0};
+        uint8_t from[NODE_ID_SIMULATED_MAX + 1] = {0};
+        uint8_t to[NODE_ID_SIMULATED_MAX + 1] = {0};
 
         select_rule(ways, i, leader, from, to);
         merge(ways, from, to, false, NULL, &ways->scenario->rules[i].netem);
@@ -307,9 +306,8 @@ bool
 ways_rule_selects(const Ways *ways, unsigned index)
 {
     for (NodeId leader = 1; leader <= ways->scenario->cluster_count; leader++) {
-        uint8_t from[NODE_ID_SIMULATED_MAX + 1] = {0},
-                                             to[NODE_ID_SIMULATED_MAX + 1] = {
-                                                 0};
+        uint8_t from[NODE_ID_SIMULATED_MAX + 1] = {0};
+        uint8_t to[NODE_ID_SIMULATED_MAX + 1] = {0};
 
         select_rule(ways, index, leader, from, to);
         for (NodeId a = 1; a <= ways->host_count; a++) {

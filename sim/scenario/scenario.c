@@ -22,6 +22,8 @@
 #include "sim/scenario/selector.h"
 #include "sim/scenario/shared_start.h"
 
+#define LINUX_NODES_MAX 1024u
+
 #define LIST_MAX   256u   /* items of clients, rules and random faults */
 #define RANDOM_MAX 20000u /* random faults that a run may expect */
 
@@ -46,8 +48,6 @@ static bool read_rule(ScenarioReader *reader, const Scenario *scenario,
                       const YamlNode *node, void *into);
 static bool read_timed(ScenarioReader *reader, const YamlNode *root,
                        Scenario *scenario);
-#define LINUX_NODES_MAX 1024u
-
 static bool judge(ScenarioReader *reader, const YamlNode *root,
                   const Scenario *scenario);
 static bool judge_core(ScenarioReader *reader, const YamlNode *root,

@@ -452,7 +452,6 @@ parse_node(const char *word, NodeId *node)
     guint64 value = 0;
 
     if ((word[0] != 'n' && word[0] != 'c') || word[1] == '0' ||
-        strlen(word) > 5 ||
         !g_ascii_string_to_unsigned(word + 1, 10, 1, NODE_ID_SIMULATED_MAX,
                                     &value, NULL)) {
         return false;

@@ -31,8 +31,9 @@ typedef enum SwimTimer {
     SWIM_TIMER_RECHECK,
 } SwimTimer;
 
-/* Returns the bits of the sequence in the number of SWIM_TIMER_NACK. Only a
- * simulation has more nodes, and its sequences stay far smaller. */
+/* Returns the bits of the sequence in the number of SWIM_TIMER_NACK. A node id
+ * above NODE_ID_MAX leaves only 31. Only simulations have such ids, and their
+ * sequences stay far smaller. */
 static inline unsigned
 swim_sequence_bits(unsigned node_count)
 {

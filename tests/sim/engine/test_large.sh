@@ -47,12 +47,29 @@ done
 # A sweep repeats its first seed with fresh memory that is not zero, which shows each table of all pairs.
 between 1 "$(verb=sweep memory --seeds 1..1 --set nodes.count=8000 --set duration=300ms)" 500000
 
-expect 0 "$seedbed" run ping.yaml --set nodes.count=16000 --set duration=300ms --trace binary --out most
+expect 0 "$seedbed" run ping.yaml --set nodes.count=16000 --set duration=300ms --trace binary --out most \
+    --set 'faults.timed=[{at: 100 ms, kind: crash, nodes: n12000}]'
+says 'crash n12000'
 expect 0 "$seedbed" replay most
 says '^the same'
 expect 254 "$seedbed" run ping.yaml --set nodes.count=16001
 expect 254 "$seedbed" run ping.yaml --set nodes.count=1025 --set 'network.topology=multi-hop ring'
 expect 254 "$seedbed" run raft-chaos --set clients.0.count=4000 --set nodes.count=101
+
+# A link that has been busy counts, although it rests while its node talks to others.
+cat >busy.yaml <<'END'
+duration: 4 s
+network: {links: rate 1mbit}
+nodes:
+  count: 70
+  script: |
+    if me.id == 1 then
+      for _ = 1, 200 do send(2, ("x"):rep(1000)) sleep("8 ms") end
+      for peer = 3, 70 do send(peer, "x") sleep("20 ms") end
+    end
+END
+expect 0 "$seedbed" run busy.yaml --no-out
+says '^  busiest +link from n1 to n2, 4[0-9] %'
 
 # Scripts get their lists of hosts only when they ask.
 cat >lists.yaml <<'END'

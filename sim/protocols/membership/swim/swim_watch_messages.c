@@ -312,6 +312,7 @@ swim_watch_messages(SwimWatchStep *step)
     SwimUpdate room[SWIM_WIRE_UPDATES_MAX];
     SwimMessage message;
     unsigned multicasts = 0, rows = 0; /* of a table, in its earlier parts */
+    NodeId rows_to = 0;
 
     if (step->heard.kind == SWIM_PING_REQUEST ||
         (step->heard.kind == SWIM_ACK && due.kind != 0)) {
@@ -343,6 +344,9 @@ swim_watch_messages(SwimWatchStep *step)
         if (!swim_wire_is_exchange(message.kind)) {
             judge_gossip(step, to, &message);
         } else {
+            SWIM_DEMAND(step, rows == 0 || to == rows_to, "swim-exchange",
+                        "sent parts of its table to different nodes");
+            rows_to = to;
             rows += message.update_count;
             if (message.update_count == SWIM_WIRE_UPDATES_MAX &&
                 message.kind == SWIM_EXCHANGE_REPLY &&
@@ -367,6 +371,8 @@ swim_watch_messages(SwimWatchStep *step)
             multicasts++;
         }
     }
+    SWIM_DEMAND(step, rows == 0, "swim-exchange",
+                "sent only %u rows of its table", rows);
     SWIM_DEMAND(step, multicasts == step->multicasts, "swim-gossip",
                 "sent %u messages with news, but its own news calls for %u",
                 multicasts, step->multicasts);
