@@ -83,6 +83,14 @@ MARKS = "for [row = 1:rows] 'faults.csv' skip 1 using " . \
     "(hits(before(before(strcol(5), ':'), ' ('), node_of(row)) ? ($3 / 1e9 + ends($3 / 1e9, $4 / 1e9)) / 2 : NaN):" . \
     "(shift(strcol(2), strcol(6)) - row):((ends($3 / 1e9, $4 / 1e9) - $3 / 1e9) / 2):(reach(strcol(2))):" . \
     "(look(strcol(6))) with boxxyerror fillcolor rgb variable fillstyle solid noborder notitle"
+# The rows of the others get a mark if a fault hits any of them.
+hits_others(side) = side[1:1] eq "n" && words(side) > (sum [one = 1:rows] hits(side, node_of(one)))
+if (others) {
+    MARKS = MARKS . ", 'faults.csv' skip 1 using " . \
+        "(hits_others(before(before(before(strcol(5), ':'), ' ('), '|')) ? ($3 / 1e9 + ends($3 / 1e9, $4 / 1e9)) / 2 : NaN):" . \
+        "(shift(strcol(2), strcol(6)) * (1 + 1 / half) - rows - 2):((ends($3 / 1e9, $4 / 1e9) - $3 / 1e9) / 2):(reach(strcol(2))):" . \
+        "(look(strcol(6))) with boxxyerror fillcolor rgb variable fillstyle solid noborder notitle"
+}
 
 set macros
 if (faults == 0) {

@@ -389,10 +389,12 @@ add_line(Story *story, SimTime at, const char *text)
 static Line
 line_new(SimTime at, const char *sign, const char *text)
 {
+    const char *cut = strlen(text) > LINE_MAX_BYTES ? "..." : "";
+    int size = LINE_MAX_BYTES - (int)strlen(cut);
+
     return (Line){.at = at,
-                  .text =
-                      g_strdup_printf("%s %9.3f s  %.*s\n", sign,
-                                      (double)at / 1e9, LINE_MAX_BYTES, text)};
+                  .text = g_strdup_printf("%s %9.3f s  %.*s%s\n", sign,
+                                          (double)at / 1e9, size, text, cut)};
 }
 
 /* Sets the kind of the newest line. */
