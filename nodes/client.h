@@ -44,11 +44,22 @@ typedef enum ClientOutcome {
                       * such as that of a CAS: a valid answer */
 } ClientOutcome;
 
-/* Returns true if the service has answered. Then it counts as available. */
+/* Returns true if the service has answered. Then it counts as alive. */
 static inline bool
 client_answered(uint64_t outcome)
 {
     return outcome == CLIENT_OK || outcome == CLIENT_MISMATCH;
+}
+
+/* Returns true if the @values of PROBE_CLIENT_OUTCOME count as a success in
+ * metrics. A full queue of tasks does not: that mismatch has a reason as its
+ * value. */
+static inline bool
+client_served(const uint64_t *values)
+{
+    return client_answered(values[1]) &&
+           !(values[1] == CLIENT_MISMATCH && values[2] == CLIENT_TASK &&
+             !values[3]);
 }
 
 /* Added to the operation of an invocation: a CAS expects that the key is

@@ -4,6 +4,8 @@
  * operation in the history. */
 #include "nodes/scheduler/task_client.h"
 
+#include <string.h>
+
 #include "nodes/bugs.h"
 #include "nodes/client_loop_demand.h"
 
@@ -84,6 +86,15 @@ task_client_ask(TaskClient *client, ClientCall *call, TaskRequest request)
     }
 }
 
+static bool
+is_full(const ServiceReply *reply)
+{
+    size_t size = strlen(TASK_QUEUE_FULL);
+
+    return reply->status == SERVICE_MISMATCH && reply->value.size >= size &&
+           memcmp(reply->value.data, TASK_QUEUE_FULL, size) == 0;
+}
+
 static void
 answer(void *self, ServiceReply *reply, Effects *fx)
 {
@@ -97,7 +108,11 @@ answer(void *self, ServiceReply *reply, Effects *fx)
         /* The opener now waits to be sent, so the loop ignores @reply. */
         release(client);
     }
-    reply->absent = true; /* the history shows no value */
+    if (is_full(reply)) { /* see client_served() */
+        client_loop_end_at(client->service.loop, reply->id, CLIENT_MISMATCH,
+                           &reply->value, reply->index, fx);
+    }
+    reply->absent = true; /* the history shows no other value */
 }
 
 bool

@@ -132,9 +132,10 @@ on_end(Criteria *criteria, const RecordOperation *operation)
 {
     Bucket *bucket = &criteria->buckets[criteria->bucket];
     SimTime began = operation->began;
-    bool ok = client_answered(operation->probe->probe.values[1]);
+    const uint64_t *values = operation->probe->probe.values;
+    bool ok = client_served(values);
 
-    if (ok) {
+    if (client_answered(values[1])) {
         come_true(criteria, CRITERION_PROGRESS, began);
     }
     if (!criteria->windows) {

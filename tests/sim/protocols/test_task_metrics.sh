@@ -91,7 +91,7 @@ run 0 'tasks-dead >= 5' --set $load.failing=100% --set $load.retries=1
 says 'is a dead letter: exit code 1; 2 more in the rest of the run'
 counts task_attempts=10 task_retries=5 task_nodes=0
 run 0 'tasks-refused >= 3' --set nodes.config.queue_max=2 --set $load.delayed=100%
-counts tasks_submitted=2 tasks_refused=3
+counts tasks_submitted=2 tasks_refused=3 operations_fail=3
 run 0 'tasks-completed >= 5, task-requeues >= 2' --trace text \
     --set 'faults.timed=[{at: 2 s, kind: stop, nodes: n1, amount: 7 s, for: 8 s}]'
 # A stopping node may also get new attempts before it is suspected.
