@@ -79,18 +79,12 @@ hits(whom, node) = (place = strstrt(" " . whom . " ", sprintf(" n%d ", node)), \
     place > 0 && (strstrt(whom, "|") == 0 || strstrt(whom[place:*], "|") > 0))
 shift(kind, package) = kind eq "pause" ? 0 : package eq "partition" ? -half : half
 reach(kind) = kind eq "pause" ? 0.13 : 0.08
-MARKS = "for [row = 1:rows] 'faults.csv' skip 1 using " . \
-    "(hits(before(before(strcol(5), ':'), ' ('), node_of(row)) ? ($3 / 1e9 + ends($3 / 1e9, $4 / 1e9)) / 2 : NaN):" . \
-    "(shift(strcol(2), strcol(6)) - row):((ends($3 / 1e9, $4 / 1e9) - $3 / 1e9) / 2):(reach(strcol(2))):" . \
+# Row rows + 1 marks the others, which sim/report/plot.c calls n0.
+mark_at(row, lift) = row > rows ? lift * (1 + 1 / half) - rows - 2 : lift - row
+MARKS = "for [row = 1:rows + (others > 0)] '" . (others ? "roles.faults.partial" : "faults.csv") . "' skip 1 using " . \
+    "(hits(before(before(strcol(5), ':'), ' ('), row > rows ? 0 : node_of(row)) ? ($3 / 1e9 + ends($3 / 1e9, $4 / 1e9)) / 2 : NaN):" . \
+    "(mark_at(row, shift(strcol(2), strcol(6)))):((ends($3 / 1e9, $4 / 1e9) - $3 / 1e9) / 2):(reach(strcol(2))):" . \
     "(look(strcol(6))) with boxxyerror fillcolor rgb variable fillstyle solid noborder notitle"
-# The rows of the others get a mark if a fault hits any of them.
-hits_others(side) = side[1:1] eq "n" && words(side) > (sum [one = 1:rows] hits(side, node_of(one)))
-if (others) {
-    MARKS = MARKS . ", 'faults.csv' skip 1 using " . \
-        "(hits_others(before(before(before(strcol(5), ':'), ' ('), '|')) ? ($3 / 1e9 + ends($3 / 1e9, $4 / 1e9)) / 2 : NaN):" . \
-        "(shift(strcol(2), strcol(6)) * (1 + 1 / half) - rows - 2):((ends($3 / 1e9, $4 / 1e9) - $3 / 1e9) / 2):(reach(strcol(2))):" . \
-        "(look(strcol(6))) with boxxyerror fillcolor rgb variable fillstyle solid noborder notitle"
-}
 
 set macros
 if (faults == 0) {

@@ -128,8 +128,8 @@ service_protocol(MemberProtocol *protocol, const Service *const *services,
         return false;
     }
     if (setup->node_count < 1 || setup->node_count > RAFT_MEMBERS_MAX) {
-        g_snprintf(error, error_size, "%s: %u nodes, expected 1 to %u",
-                   services[0]->name, setup->node_count, RAFT_MEMBERS_MAX);
+        g_snprintf(error, error_size, "%u nodes on Raft, expected 1 to %u",
+                   setup->node_count, RAFT_MEMBERS_MAX);
         return false;
     }
     if (!service_settings_read(&settings, setup->config, error, error_size)) {

@@ -18,7 +18,9 @@
 #define METRICS_COLUMNS                                                        \
     "at_ns,ok,fail,info,latency_p50_ns,latency_p99_ns,sent,delivered,"
 
-#define OTHERS_FILE "roles.others.partial" /* for plots/roles.gp */
+/* For plots/roles.gp. */
+#define OTHERS_FILE "roles.others.partial"
+#define MARKS_FILE  "roles.faults.partial"
 
 static const char *const pictures[] = {"roles", "latency", "rate"};
 static const char *const formats[] = {"svg", "png"};
@@ -122,6 +124,40 @@ draw_chart(const char *folder, const Contents *contents, unsigned first,
     return good;
 }
 
+static gboolean
+name_row(const GMatchInfo *match, GString *text, void *data)
+{
+    const bool *shown = data;
+    g_autofree char *name = g_match_info_fetch(match, 0);
+    uint64_t node = g_ascii_strtoull(name + 1, NULL, 10);
+
+    if (node <= NODE_ID_SIMULATED_MAX && shown[node]) {
+        g_string_append(text, name);
+    } else if (g_str_has_suffix(text->str, "n0 ")) {
+        g_string_truncate(text, text->len - 1);
+    } else {
+        g_string_append(text, "n0");
+    }
+    return FALSE;
+}
+
+/* gnuplot cuts a long field. So it gets a copy of faults.csv in which n0 stands
+ * for the nodes that are not @shown. */
+static bool
+write_marks(const char *folder, bool *shown, GError **error)
+{
+    g_autofree char *from = g_build_filename(folder, "faults.csv", NULL);
+    g_autofree char *to = g_build_filename(folder, MARKS_FILE, NULL);
+    g_autoptr(GRegex) node = g_regex_new("\\bn\\d+\\b", G_REGEX_RAW, 0, NULL);
+    g_autofree char *faults = NULL, *marks = NULL;
+
+    if (g_file_get_contents(from, &faults, NULL, error)) {
+        marks = g_regex_replace_eval(node, faults, -1, 0, 0, name_row, shown,
+                                     error);
+    }
+    return marks != NULL && g_file_set_contents(to, marks, -1, error);
+}
+
 /* Writes the shares of the nodes without a row to @path, and appends those with
  * a row to @nodes. */
 static bool
@@ -136,7 +172,7 @@ write_others(const char *folder, const char *path, GString *nodes,
     if (data == NULL || data->node_count <= REPORT_OTHERS_ABOVE) {
         return data != NULL;
     }
-    shown = g_new0(bool, data->node_count + 1);
+    shown = g_new0(bool, NODE_ID_SIMULATED_MAX + 1);
     shares = report_others(data, shown);
     g_string_append(nodes, " :");
     for (NodeId id = 1; id <= data->node_count; id++) {
@@ -152,7 +188,8 @@ write_others(const char *folder, const char *path, GString *nodes,
                                share->role, share->start, share->end,
                                share->low, share->high);
     }
-    return g_file_set_contents(path, text->str, (gssize)text->len, error);
+    return write_marks(folder, shown, error) &&
+           g_file_set_contents(path, text->str, (gssize)text->len, error);
 }
 
 static bool
@@ -170,6 +207,7 @@ draw(const char *folder, const char *picture, const char *format,
     g_autofree char *faults = g_strdup_printf("%u", contents->faults);
     g_autofree char *operations = g_strdup_printf("%u", contents->operations);
     g_autofree char *interval = seconds_text(contents->interval_ns);
+    g_autofree char *marks = g_build_filename(folder, MARKS_FILE, NULL);
     bool roles = strcmp(picture, "roles") == 0, good = true;
     g_autofree char *lines =
         g_build_filename(folder, roles ? OTHERS_FILE : PLOT_LATENCY_FILE, NULL);
@@ -188,6 +226,7 @@ draw(const char *folder, const char *picture, const char *format,
                                            faults, operations, interval, NULL},
                      error);
     (void)remove(lines);
+    (void)remove(marks);
     return good;
 }
 

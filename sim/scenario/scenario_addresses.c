@@ -9,7 +9,6 @@
 #include "sim/scenario/scenario_networks.h"
 #include "sim/scenario/selector.h"
 
-#define LIST_MAX    1024u
 #define NAME_FORM   "^(?=.{1,64}\\z)[\\w-]{1,63}(\\.[\\w-]{1,63})*\\z"
 #define NAME_WANTED "a name of up to 64 letters, digits and any of -_."
 
@@ -111,9 +110,9 @@ scenario_addresses_read_list(ScenarioReader *reader, const char *key,
                              const YamlNode *node, char ***into)
 {
     g_assert(*into == NULL);
-    if (node->kind != YAML_KIND_LIST || node->count > LIST_MAX) {
+    if (node->kind != YAML_KIND_LIST || node->count > NODE_ID_SIMULATED_MAX) {
         return scenario_read_fail(reader, node, key,
-                                  "a list of at most 1024 words");
+                                  "a list of at most 16383 words");
     }
     *into = g_new0(char *, node->count + 1);
     for (unsigned i = 0; i < node->count; i++) {

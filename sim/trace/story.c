@@ -392,6 +392,10 @@ line_new(SimTime at, const char *sign, const char *text)
     const char *cut = strlen(text) > LINE_MAX_BYTES ? "..." : "";
     int size = LINE_MAX_BYTES - (int)strlen(cut);
 
+    /* A part of a number would name another node. */
+    while (*cut != '\0' && size > 0 && g_ascii_isdigit(text[size])) {
+        size--;
+    }
     return (Line){.at = at,
                   .text = g_strdup_printf("%s %9.3f s  %.*s%s\n", sign,
                                           (double)at / 1e9, size, text, cut)};

@@ -48,7 +48,7 @@ done
 between 1 "$(verb=sweep memory --seeds 1..1 --set nodes.count=8000 --set duration=300ms)" 500000
 
 expect 0 "$seedbed" run ping.yaml --set nodes.count=16000 --set duration=300ms --trace binary --out most \
-    --set 'faults.timed=[{at: 100 ms, kind: crash, nodes: n12000}]'
+    --set 'faults.timed=[{at: 100 ms, kind: crash, nodes: n12000}]' --set 'nodes.zones=[a, b]'
 says 'crash n12000'
 expect 0 "$seedbed" replay most
 says '^the same'
