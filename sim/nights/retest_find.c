@@ -197,7 +197,8 @@ has_old_script(const Scenario *old, const Scenario *scenario)
         if (before == NULL || strcmp(before->text, script->text) != 0) {
             return false;
         }
-        has_work |= strcmp(script->text, "return") != 0;
+        has_work |= !g_regex_match_simple("^(--@.*\\n)?return\\s*$",
+                                          script->text, G_REGEX_RAW, 0);
     }
     return has_work;
 }

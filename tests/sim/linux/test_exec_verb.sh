@@ -93,6 +93,7 @@ expect 0 "$seedbed" shrink "$alone"
 says 'so that (after 1 other wait )?thread [0-9]+ loses [0-9.]+ ms after [a-z_]+\(\) in work'
 build -o ../one/suite -DPATIENCE=2000000
 expect 0 "$seedbed" exec --repeat 100 --retest "$alone/shrunk" ../one/suite
+says_not 'old copies'
 # A retest judges the program that it is given, wherever that lies.
 build -o broken
 expect 1 "$seedbed" exec --repeat 100 --retest "$alone/shrunk" ./broken
