@@ -12,6 +12,9 @@
 
 #define CHUNK DISK_NAMES_CHUNK
 #define BLOCK ((uint64_t)64 << 10)
+/* An array of this size grows slowly. The heap may have huge pages, and then
+ * its unused room takes memory, too. */
+#define LARGE ((uint64_t)32 << 10)
 /* The key of a block is its offset. */
 #define KEY(offset) GSIZE_TO_POINTER((offset) / BLOCK * BLOCK)
 #define START(node) GPOINTER_TO_SIZE(g_tree_node_key(node))
@@ -41,8 +44,10 @@ append(DiskFile *file, const uint8_t *bytes, uint64_t size)
 
         count = MIN(size - done, most - used);
         if (used + count > file->capacity) {
-            file->capacity =
-                MAX(used + count, CLAMP(file->capacity * 8, 4096, most));
+            uint64_t next = file->capacity < LARGE ? file->capacity * 8
+                                                   : file->capacity / 4 * 5;
+
+            file->capacity = MAX(used + count, CLAMP(next, 4096, most));
             file->data = g_realloc(file->data, file->capacity);
         }
         if (bytes != NULL) {
