@@ -273,7 +273,7 @@ outcomes_of(const Board *board, const Task *task)
 
 /* A task that the nodes can never run gets no class. */
 static void
-enqueue(Board *board, Card *card)
+enqueue(const Board *board, Card *card)
 {
     const TaskSpec *spec = card->task->spec;
     BoardClass class = {.cpus = spec->cpus,
@@ -305,6 +305,18 @@ enqueue(Board *board, Card *card)
     backlog_add(&card->class->backlog, &card->item);
 }
 
+void
+board_classify(const Board *board)
+{
+    Card *card;
+
+    while ((card = board_first(board->unclassified)) != NULL) {
+        g_assert(card->task->state == TASK_QUEUED && card->class == NULL);
+        g_tree_remove(board->unclassified, &card->task->id);
+        enqueue(board, card);
+    }
+}
+
 static void
 sort_in(Board *board, Card *card)
 {
@@ -316,7 +328,7 @@ sort_in(Board *board, Card *card)
         g_tree_insert(list, &card->place, card);
     }
     if (card->task->state == TASK_QUEUED) {
-        enqueue(board, card);
+        g_tree_insert(board->unclassified, &card->task->id, card);
     }
 }
 
@@ -334,6 +346,8 @@ sort_out(Board *board, Card *card)
         if (class->backlog == NULL) {
             g_tree_remove(board->classes, class);
         }
+    } else if (card->task->state == TASK_QUEUED) {
+        g_tree_remove(board->unclassified, &card->task->id);
     }
 }
 
@@ -533,7 +547,8 @@ board_digest(Board *board)
         card->packed = service_message_pack(&listing);
         board->sum += hash_bytes(card->packed->data, card->packed->size, 0);
     }
-    return board->sum + service_message_hash(board->head);
+    return board->sum +
+           service_message_hash_cached(board->head, &board->workers);
 }
 
 static void
@@ -563,6 +578,7 @@ board_worker(Board *board, NodeId node)
         head->workers[place] = service_message_copy(&worker);
         add_desk(board, head->workers[place]);
     }
+    service_message_forget(&board->workers, node);
     return board->desks[node].worker;
 }
 
@@ -587,6 +603,7 @@ board_init(Board *board, TaskListing *listing)
                                         : empty_head(),
                 .cards = g_tree_new(compare_ids),
                 .classes = g_tree_new_full(compare_classes, NULL, g_free, NULL),
+                .unclassified = g_tree_new(compare_ids),
                 .late_retries = g_tree_new(compare_ids),
                 .long_outputs = g_tree_new(compare_ids),
                 .keys = {g_hash_table_new(g_str_hash, g_str_equal),
@@ -636,9 +653,11 @@ board_clear(Board *board)
     }
     g_tree_unref(board->cards);
     g_tree_unref(board->classes);
+    g_tree_unref(board->unclassified);
     g_tree_unref(board->late_retries);
     g_tree_unref(board->long_outputs);
     g_hash_table_unref(board->keys[0]);
     g_hash_table_unref(board->keys[1]);
+    service_message_forget(&board->workers, 0);
     service_message_free(board->head);
 }

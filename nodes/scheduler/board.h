@@ -28,7 +28,7 @@ typedef struct BoardClass {
 typedef struct Card {
     BacklogItem item; /* first; its place in `class` */
     Task *task;
-    BoardClass *class; /* if it is queued */
+    BoardClass *class; /* if it is queued, after board_classify() */
     GTree *list;       /* the one of Board.lists or Desk.results that has it */
     BacklogKey place;  /* in `list` */
     GArray *children;  /* BoardChild, or NULL */
@@ -68,13 +68,15 @@ typedef struct Board {
     GTree *cards; /* by id */
     GTree *lists[BOARD_LISTS];
     GTree *classes;
+    GTree *unclassified; /* by id: queued since the last board_classify() */
     GTree *late_retries; /* by id: queued, and board_is_late_retry() */
     GTree *long_outputs; /* by Task.order: ended, with Spec.long_output */
     GHashTable *keys[2]; /* cards by unique key; [1] has the recurring ones */
     Desk desks[NODE_SET_MAX + 1];
     uint64_t cron_backlog; /* the waiting or queued tasks of all crons */
     GQueue changed;
-    uint64_t sum; /* of the hashes of all packed cards */
+    uint64_t sum;                /* of the hashes of all packed cards */
+    ServiceMessageCache workers; /* packed, for the digest */
     NodeSet news; /* the nodes whose executors have something to look at */
     /* This node's settings, which are not replicated. */
     TaskPolicy policy;
@@ -96,7 +98,8 @@ Card *board_first(GTree *tree);
 /* Returns the card of a task with the unique key of @spec that has not ended,
  * or NULL. */
 Card *board_holder(const Board *board, const TaskSpec *spec);
-/* Returns the worker @node, and adds it if it is unknown. */
+/* Returns the worker @node, and adds it if it is unknown. A worker may only be
+ * changed through this function, or the digest misses the change. */
 TaskWorker *board_worker(Board *board, NodeId node);
 
 /* Takes @task, and returns its card, which is not filed yet. */
@@ -105,6 +108,9 @@ void board_unfile(Board *board, Card *card);
 void board_file(Board *board, Card *card);
 /* Files @cards again, after a change of the rules or a worker. */
 void board_refile(Board *board, GTree *cards);
+/* Gives the newly queued cards their classes. That takes a look at each worker,
+ * so only a node that reads the classes does it. The state does not change. */
+void board_classify(const Board *board);
 /* Drops the oldest lines of @task that are beyond its limit. */
 void board_trim_output(const Board *board, Task *task);
 /* Forgets the tasks and the long outputs beyond the setting tasks_kept. */

@@ -16,6 +16,7 @@ typedef enum Room {
 void
 dispatch_begin(Dispatch *dispatch, const Board *board, SimTime now)
 {
+    board_classify(board);
     dispatch->board = board;
     dispatch->now = now;
     dispatch->last = (BacklogKey){0};

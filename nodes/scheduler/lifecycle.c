@@ -160,7 +160,8 @@ deliver(Change *change)
         result > desk->worker->results) {
         return TASK_EVENT_NONE;
     }
-    desk->worker->delivered = change->event.result = result;
+    board_worker(change->board, change->request->node)->delivered = result;
+    change->event.result = result;
     change->event.node = change->request->node;
     while ((card = board_first(desk->results)) != NULL &&
            card->task->result <= result) {

@@ -132,7 +132,7 @@ end_others(const Change *change)
         }
         if (!(BUG(TASK_CANCEL_LEAKS) &&
               parts[i]->cause == TASK_CAUSE_CANCELLED)) {
-            fit_release(change->board->desks[parts[i]->node].worker->used,
+            fit_release(board_worker(change->board, parts[i]->node)->used,
                         change->task->spec);
         }
     }

@@ -129,8 +129,9 @@ freeze(void *state)
     TaskListing listing = SEEDBED__SCHEDULER__LISTING__INIT;
     Frozen *frozen = g_new0(Frozen, 1);
     Board *board = state;
+    uint64_t hash = board_digest(board);
 
-    board_digest(board);
+    g_assert(hash == board->sum + service_message_hash(board->head));
     listing.head = board->head;
     frozen->parts = g_ptr_array_new_with_free_func((GDestroyNotify)bytes_unref);
     g_ptr_array_add(frozen->parts, service_message_pack(&listing));
@@ -198,7 +199,8 @@ from_backup(void *state, uint64_t gap)
 
     board->head->last_token += gap;
     for (size_t i = 0; i < board->head->n_workers; i++) {
-        board->head->workers[i]->mode = TASK_MODE_GONE;
+        board_worker(board, board->head->workers[i]->node)->mode =
+            TASK_MODE_GONE;
     }
     board_refile(board, board->cards);
 }

@@ -33,7 +33,8 @@ static const struct {
 };
 
 static uint8_t *put_message(uint8_t *out, uint8_t *limit,
-                            const ProtobufCMessage *message);
+                            const ProtobufCMessage *message,
+                            ServiceMessageCache *cache);
 static void *get_message(const ProtobufCMessageDescriptor *type, Slice bytes,
                          unsigned depth);
 
@@ -111,13 +112,43 @@ put_value(uint8_t *out, uint8_t *limit, const Field *field, const void *value)
     case PROTOBUF_C_TYPE_BYTES:
         return put_bytes(out, limit, binary->data, binary->len);
     default:
-        start = *pointer != NULL ? put_message(out, limit, *pointer) : NULL;
+        start =
+            *pointer != NULL ? put_message(out, limit, *pointer, NULL) : NULL;
         return start != NULL ? put_varint(start, (size_t)(out - start)) : NULL;
     }
 }
 
+/* Writes the @count @items of the list @field, with their tags. */
 static uint8_t *
-put_message(uint8_t *out, uint8_t *limit, const ProtobufCMessage *message)
+put_cached(uint8_t *out, uint8_t *limit, const Field *field,
+           ProtobufCMessage *const *items, size_t count,
+           ServiceMessageCache *cache)
+{
+    const ProtobufCMessageDescriptor *type = field->descriptor;
+
+    g_assert(type->fields[0].type == PROTOBUF_C_TYPE_UINT32);
+    while (count-- > 0) {
+        NodeId node =
+            G_STRUCT_MEMBER(uint32_t, items[count], type->fields[0].offset);
+        Bytes *item;
+
+        g_assert(node >= 1 && node <= NODE_SET_MAX);
+        item = cache->items[node] ?: service_message_pack(items[count]);
+        cache->items[node] = item;
+        out =
+            out >= limit ? put_bytes(out, limit, item->data, item->size) : NULL;
+        if (out == NULL) {
+            return NULL;
+        }
+        out = put_varint(out, PACKED_TAG(field->id, PACKED_BYTES));
+    }
+    return out >= limit ? out : NULL;
+}
+
+/* @cache may be NULL. */
+static uint8_t *
+put_message(uint8_t *out, uint8_t *limit, const ProtobufCMessage *message,
+            ServiceMessageCache *cache)
 {
     const Field *fields = message->descriptor->fields;
 
@@ -133,6 +164,14 @@ put_message(uint8_t *out, uint8_t *limit, const ProtobufCMessage *message)
         if (field->label == PROTOBUF_C_LABEL_REPEATED) {
             count = G_STRUCT_MEMBER(size_t, message, field->quantifier_offset);
             values = G_STRUCT_MEMBER(char *, message, field->offset);
+            if (cache != NULL && field->type == PROTOBUF_C_TYPE_MESSAGE) {
+                out = put_cached(out, limit, field, (const void *)values, count,
+                                 cache);
+                if (out == NULL) {
+                    return NULL;
+                }
+                continue;
+            }
         } else if (is_default(field, values)) {
             continue;
         }
@@ -296,7 +335,7 @@ service_message_pack(const void *message)
 {
     uint8_t room[PACKED_MAX], *end = room + sizeof room;
     const uint8_t *start =
-        put_message(end, room + (size_t)2 * HEAD_MAX, message);
+        put_message(end, room + (size_t)2 * HEAD_MAX, message, NULL);
     Bytes *bytes;
 
     if (start != NULL) {
@@ -326,6 +365,26 @@ service_message_hash(const void *message)
 
     bytes_unref(bytes);
     return hash;
+}
+
+uint64_t
+service_message_hash_cached(const void *message, ServiceMessageCache *cache)
+{
+    uint8_t room[PACKED_MAX], *end = room + sizeof room;
+    const uint8_t *start =
+        put_message(end, room + (size_t)2 * HEAD_MAX, message, cache);
+
+    return start != NULL ? hash_bytes(start, (size_t)(end - start), 0)
+                         : service_message_hash(message);
+}
+
+void
+service_message_forget(ServiceMessageCache *cache, NodeId node)
+{
+    g_assert(node <= NODE_SET_MAX);
+    for (NodeId id = node; id <= (node ?: NODE_SET_MAX); id++) {
+        g_clear_pointer(&cache->items[id], bytes_unref);
+    }
 }
 
 void

@@ -28,9 +28,17 @@ roster_new(void)
 RosterMember *
 roster_find(const Roster *roster, NodeId node)
 {
-    for (size_t i = 0; i < roster->n_members; i++) {
-        if (roster->members[i]->node == node) {
-            return roster->members[i];
+    size_t low = 0, high = MIN(node, roster->n_members);
+
+    /* The members are sorted. Without gaps, the first guess is right. */
+    for (size_t at = high - 1; low < high; at = (low + high) / 2) {
+        if (roster->members[at]->node == node) {
+            return roster->members[at];
+        }
+        if (roster->members[at]->node < node) {
+            low = at + 1;
+        } else {
+            high = at;
         }
     }
     return NULL;

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "nodes/bugs.h"
+#include "nodes/hash.h"
 
 /* A member learns of its tasks from the log. If it lacks an entry this long,
  * it is suspected, although its heartbeats may arrive. */
@@ -264,6 +265,10 @@ apply(void *state, const ServiceCommand *command, ServiceReply *reply)
         return;
     }
     roster_apply(own->roster, request, command, reply);
+    if (request->verb != ROSTER_LIST) {
+        service_message_forget(&own->packed,
+                               BUG(CLUSTER_TIMERS_RESTART) ? 0 : request->node);
+    }
     if ((request->verb == ROSTER_JOIN || request->verb == ROSTER_HEARTBEAT) &&
         roster_find(own->roster, request->node)->status == ROSTER_ACTIVE) {
         node_set_add(&own->heard, request->node);
@@ -284,6 +289,7 @@ static void
 destroy(void *state)
 {
     service_message_free(((RosterState *)state)->roster);
+    service_message_forget(&((RosterState *)state)->packed, 0);
     g_free(((RosterState *)state)->suspicions);
     g_free(state);
 }
@@ -291,7 +297,9 @@ destroy(void *state)
 static uint64_t
 digest(void *state)
 {
-    return service_message_hash(((RosterState *)state)->roster);
+    RosterState *own = state;
+
+    return service_message_hash_cached(own->roster, &own->packed);
 }
 
 static void *
@@ -300,6 +308,7 @@ freeze(void *state)
     Slice unread =
         slice_bytes(service_message_pack(((RosterState *)state)->roster));
 
+    g_assert(hash_bytes(unread.data, unread.size, 0) == digest(state));
     return g_memdup2(&unread, sizeof(unread));
 }
 
@@ -321,14 +330,22 @@ frozen_free(void *frozen)
     g_free(frozen);
 }
 
+/* Takes @roster. */
+static void
+replace(RosterState *state, Roster *roster)
+{
+    service_message_free(state->roster);
+    service_message_forget(&state->packed, 0);
+    state->roster = roster;
+}
+
 static bool
 restore(void *state, Slice bytes)
 {
     Roster *roster = roster_wire_roster(bytes);
 
     if (roster != NULL) {
-        service_message_free(((RosterState *)state)->roster);
-        ((RosterState *)state)->roster = roster;
+        replace(state, roster);
     }
     return roster != NULL;
 }
@@ -337,8 +354,7 @@ restore(void *state, Slice bytes)
 static void
 from_backup(void *state, G_GNUC_UNUSED uint64_t gap)
 {
-    service_message_free(((RosterState *)state)->roster);
-    ((RosterState *)state)->roster = roster_new();
+    replace(state, roster_new());
 }
 
 static void

@@ -26,6 +26,7 @@ typedef struct RosterState {
      * set. It is not replicated. */
     NodeSet heard;
     RosterSuspicion *suspicions; /* by node; not replicated */
+    ServiceMessageCache packed;  /* the members, for the digest */
 } RosterState;
 
 /* Its state is a RosterState. */

@@ -125,6 +125,36 @@ START_TEST(results_are_those_of_protobuf_c)
 }
 END_TEST
 
+/* The largest roster does not fit into the packer's buffer. */
+START_TEST(a_cache_gives_the_same_hash)
+{
+    Seedbed__Cluster__Roster roster = SEEDBED__CLUSTER__ROSTER__INIT;
+    static Seedbed__Cluster__Member members[NODE_SET_MAX];
+    Seedbed__Cluster__Member *list[NODE_SET_MAX];
+    ServiceMessageCache cache = {0};
+
+    roster.members = list;
+    for (NodeId node = 1; node <= NODE_SET_MAX; node++) {
+        NodeId changed = 1 + (NodeId)stream_below(&stream, node);
+        Seedbed__Cluster__Member *member = &members[node - 1];
+
+        seedbed__cluster__member__init(member);
+        member->node = node;
+        member->asked = member->joined = member->last_id = UINT64_MAX;
+        member->heard = member->incarnation = UINT64_MAX;
+        member->status = member->raft = UINT32_MAX;
+        list[roster.n_members++] = member;
+        roster.term = node;
+        members[changed - 1].heard--;
+        service_message_forget(&cache, changed);
+        ck_assert_uint_eq(service_message_hash_cached(&roster, &cache),
+                          service_message_hash(&roster));
+    }
+    service_message_forget(&cache, 0);
+    ck_assert_ptr_null(cache.items[NODE_SET_MAX]);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -136,6 +166,7 @@ main(void)
     tcase_set_timeout(tests, 120);
     tcase_add_loop_test(tests, results_are_those_of_protobuf_c, 0,
                         G_N_ELEMENTS(types));
+    tcase_add_test(tests, a_cache_gives_the_same_hash);
     suite_add_tcase(suite, tests);
     runner = srunner_create(suite);
     srunner_run_all(runner, CK_ENV);
