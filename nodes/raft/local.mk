@@ -11,6 +11,7 @@ libnodes_a_SOURCES += %D%/raft_live.c %D%/raft_live.h
 libnodes_a_SOURCES += %D%/raft_log.c %D%/raft_log.h
 libnodes_a_SOURCES += %D%/raft_members.c %D%/raft_members.h
 libnodes_a_SOURCES += %D%/raft_members_change.c
+libnodes_a_SOURCES += %D%/raft_pace.c %D%/raft_pace.h
 libnodes_a_SOURCES += %D%/raft_quorum.c
 libnodes_a_SOURCES += %D%/raft_monitor.c %D%/raft_monitor.h
 libnodes_a_SOURCES += %D%/raft_inspect.c %D%/raft_inspect.h

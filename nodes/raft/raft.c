@@ -13,6 +13,7 @@
 #include "nodes/raft/raft_idle.h"
 #include "nodes/raft/raft_install.h"
 #include "nodes/raft/raft_invariants.h"
+#include "nodes/raft/raft_pace.h"
 #include "nodes/raft/raft_read.h"
 #include "nodes/raft/raft_record.h"
 #include "nodes/raft/raft_recovery.h"
@@ -141,7 +142,12 @@ raft_end(Raft *raft, Effects *fx)
             raft_members_flush(raft, fx);
         }
         if (raft->role == RAFT_LEADER) {
-            raft_replication_flush(raft, fx);
+            raft_replication_flush(raft, false, fx);
+            if (RARE(raft->paces_learners) &&
+                raft->log.end_offset - raft->released_offset >=
+                    RAFT_PACE_BYTES) {
+                raft_pace_release(raft, fx);
+            }
         }
         raft_read_flush(raft, fx);
         if (RARE(raft->settings.idle_heartbeat != 0)) {

@@ -16,6 +16,7 @@
  *
  * - raft_election: roles and votes
  * - raft_replication: the leader and its followers
+ * - raft_pace: batches for idle learners
  * - raft_members: who belongs to the cluster, and who votes
  * - raft_members_change: how a leader adds and removes members
  * - raft_quorum: majorities
@@ -242,6 +243,8 @@ typedef struct RaftPeer {
     unsigned granted; /* how many votes it has given: 0 or 1 */
     /* As leader. */
     RaftPeerMode mode;
+    bool idle;       /* it gets entries in batches; see raft_pace.h */
+    bool woken;      /* raft_pace_wake() was called in this period */
     bool probe_sent; /* PROBE: do not send before an answer or heartbeat */
     uint64_t probe_sequence; /* of the last probe, or a later one */
     uint64_t next_index;
@@ -438,8 +441,11 @@ typedef struct Raft {
     SimTime trial_until; /* a leader gave way to see if another does better */
     RaftService service;
     RaftBacklog backlog;
-    SimTime heartbeat_at; /* when RAFT_TIMER_HEARTBEAT is due */
-    SimTime late_until;   /* before this time, the leader's CPU is behind */
+    SimTime heartbeat_at;     /* when RAFT_TIMER_HEARTBEAT is due */
+    SimTime late_until;       /* before this time, the leader's CPU is behind */
+    bool paces_learners;      /* see raft_pace.h; the state machine sets it */
+    SimTime period_began;     /* the current period of idle learners */
+    uint64_t released_offset; /* RaftLog.end_offset at their last batch */
 } Raft;
 
 /* Sets all settings to their defaults. */
@@ -518,7 +524,7 @@ enum {
     RAFT_TIMER_ELECTION = 1,
     RAFT_TIMER_HEARTBEAT = 2,
     RAFT_TIMER_READ = 3,
-    RAFT_TIMER_GATHER = 9, /* only live */
+    RAFT_TIMER_GATHER = 9, /* it only causes a step */
 };
 
 #endif

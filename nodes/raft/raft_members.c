@@ -35,10 +35,11 @@ raft_members_free(Raft *raft)
     g_ptr_array_unref(raft->configurations);
 }
 
-static int
-part_in(const RaftConfiguration *configuration, NodeId id)
+int
+raft_members_part_in(const RaftConfiguration *configuration, NodeId id)
 {
-    for (unsigned i = 0; i < configuration->count; i++) {
+    /* The ids rise, so only gaps move a member before the place of its id. */
+    for (unsigned i = MIN(id, configuration->count); i-- > 0;) {
         if (configuration->members[i].id == id) {
             return (int)configuration->members[i].part;
         }
@@ -49,16 +50,16 @@ part_in(const RaftConfiguration *configuration, NodeId id)
 int
 raft_members_part(const Raft *raft, NodeId id)
 {
-    return part_in(raft->configuration, id);
+    return raft_members_part_in(raft->configuration, id);
 }
 
 bool
 raft_members_may_stand(const Raft *raft)
 {
     uint64_t index = raft->configuration->index;
-    bool voted =
-        index > raft->commit_index &&
-        raft_part_votes(part_in(raft_members_at(raft, index - 1), raft->self));
+    bool voted = index > raft->commit_index &&
+                 raft_part_votes(raft_members_part_in(
+                     raft_members_at(raft, index - 1), raft->self));
 
     if (BUG(RAFT_REMOVED_SILENT)) {
         voted = false;

@@ -25,6 +25,7 @@
 
 #include "nodes/bytes.h"
 #include "nodes/effects.h"
+#include "nodes/node_set.h"
 
 typedef struct Raft Raft;
 
@@ -73,6 +74,8 @@ void raft_members_tell(const Raft *raft, Effects *fx);
 /* Returns the part of a node in the configuration in force, or -1 if it is no
  * member. */
 int raft_members_part(const Raft *raft, NodeId id);
+/* Returns the part of a node in @configuration, or -1 if it is no member. */
+int raft_members_part_in(const RaftConfiguration *configuration, NodeId id);
 static inline bool
 raft_part_votes(int part)
 {
@@ -96,6 +99,10 @@ bool raft_members_may_change(const Raft *raft);
  * why it is refused. */
 const char *raft_members_change(Raft *raft, const RaftChange *change,
                                 Effects *fx);
+/* Adds @learners, which are no members yet, with one entry. The leader must be
+ * able to begin a change, and the configuration must not be joint. */
+void raft_members_add_learners(Raft *raft, const NodeSet *learners,
+                               Effects *fx);
 /* Goes on with the change under way. Call it at the end of each step of a
  * leader. */
 void raft_members_flush(Raft *raft, Effects *fx);

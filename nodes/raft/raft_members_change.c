@@ -8,6 +8,7 @@
 #include "nodes/bugs.h"
 #include "nodes/raft/raft.h"
 #include "nodes/raft/raft_election.h"
+#include "nodes/raft/raft_pace.h"
 #include "nodes/raft/raft_replication.h"
 #include "nodes/raft/raft_transfer.h"
 #include "nodes/raft/raft_witness.h"
@@ -37,6 +38,26 @@ raft_members_change(Raft *raft, const RaftChange *wanted, Effects *fx)
         propose(raft, members, count, fx);
     }
     return refused;
+}
+
+void
+raft_members_add_learners(Raft *raft, const NodeSet *learners, Effects *fx)
+{
+    const RaftConfiguration *now = raft->configuration;
+    RaftMember members[RAFT_MEMBERS_MAX];
+    unsigned old = 0, count = 0;
+
+    g_assert(raft->role == RAFT_LEADER && raft_members_may_change(raft));
+    g_assert(now->cluster != 0 && !now->joint);
+    for (NodeId id = 1; id <= raft->node_count; id++) {
+        if (old < now->count && now->members[old].id == id) {
+            members[count++] = now->members[old++];
+        } else if (node_set_has(learners, id)) {
+            members[count++] = (RaftMember){id, 0};
+        }
+    }
+    g_assert(count == now->count + node_set_count(learners));
+    propose(raft, members, count, fx);
 }
 
 void
@@ -217,6 +238,7 @@ propose(Raft *raft, const RaftMember *members, unsigned count, Effects *fx)
     raft_members_pack(next, (uint64_t *)(void *)words->data);
     raft_append(raft, RAFT_CONFIGURATION, slice_bytes(words), fx);
     bytes_unref(words);
+    raft_pace_wake_all(raft);
     for (unsigned i = 0, j = 0; i < before->count || j < count;) {
         NodeId old = i < before->count ? before->members[i].id : UINT32_MAX;
         NodeId new = j < count ? members[j].id : UINT32_MAX;

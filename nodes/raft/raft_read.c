@@ -4,6 +4,7 @@
 #include "nodes/raft/raft_read.h"
 
 #include "nodes/bugs.h"
+#include "nodes/raft/raft_pace.h"
 #include "nodes/raft/raft_replication.h"
 
 /* The leader has not said yet which entry must be applied. */
@@ -275,6 +276,7 @@ raft_read_request(Raft *raft, NodeId from, const RaftMessage *m, Effects *fx)
     /* Nobody else has to answer. The follower asks again, until it follows
      * another leader or gives up. */
     if (raft->role == RAFT_LEADER && m->term == raft->term && !raft->stopping) {
+        raft_pace_wake(raft, from);
         begin_round(raft,
                     (Waiting){.round = raft->sequence + 1,
                               .from = from,

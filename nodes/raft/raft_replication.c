@@ -11,6 +11,7 @@
 #include "nodes/raft/raft_headway.h"
 #include "nodes/raft/raft_idle.h"
 #include "nodes/raft/raft_install.h"
+#include "nodes/raft/raft_pace.h"
 #include "nodes/raft/raft_read.h"
 #include "nodes/raft/raft_storage.h"
 #include "nodes/raft/raft_witness.h"
@@ -59,6 +60,7 @@ raft_replication_meet(Raft *raft, NodeId id)
     RaftPeer *peer = &raft->peers[id];
 
     /* Raft Fig. 2, volatile state on leaders. */
+    raft_pace_wake(raft, id);
     peer->mode = RAFT_PROBE;
     peer->probe_sent = false;
     peer->next_index = raft->log.last_index + 1;
@@ -135,6 +137,7 @@ raft_replication_heartbeat(Raft *raft, Effects *fx)
 {
     SimTime recent = raft->settings.heartbeat / 2;
     SimTime timeout = raft->settings.election_timeout.high;
+    bool to_all;
 
     if (raft->role != RAFT_LEADER && BUG(RAFT_DEPOSED_HEARTBEAT)) {
         for (NodeId id = 1; id <= raft->node_count; id++) {
@@ -152,6 +155,7 @@ raft_replication_heartbeat(Raft *raft, Effects *fx)
         raft->late_until = raft->now + LATE_TIMEOUTS * timeout;
     }
     raft_backlog_sample(raft);
+    to_all = !raft->paces_learners || raft_pace_heartbeat(raft, fx);
     for (unsigned i = 0; i < raft->configuration->count; i++) {
         NodeId id = raft->configuration->members[i].id;
         RaftPeer *peer = &raft->peers[id];
@@ -159,10 +163,15 @@ raft_replication_heartbeat(Raft *raft, Effects *fx)
         if (id == raft->self || raft_idle_rests(raft, id)) {
             continue;
         }
+        if (!to_all && peer->idle && peer->inflight_count == 0 &&
+            peer->heard_at > peer->sent_at) {
+            peer->heard_at = raft->now; /* it is not asked, so it is not late */
+            continue;
+        }
         if (peer->sent_at + recent > raft->now &&
             peer->mode == RAFT_REPLICATE &&
             !RAFT_BUGGIFY(raft, HEARTBEAT_EXTRA, fx)) {
-            if (raft_backlog_is_unsure(raft)) {
+            if (!peer->idle && raft_backlog_is_unsure(raft)) {
                 raft_replication_ask(raft, id, fx);
             }
             continue;
@@ -191,12 +200,12 @@ raft_replication_heartbeat(Raft *raft, Effects *fx)
 }
 
 void
-raft_replication_flush(Raft *raft, Effects *fx)
+raft_replication_flush(Raft *raft, bool idle, Effects *fx)
 {
     for (unsigned i = 0; i < raft->configuration->count; i++) {
         NodeId id = raft->configuration->members[i].id;
 
-        if (id != raft->self) {
+        if (id != raft->self && raft->peers[id].idle == idle) {
             flush_peer(raft, id, fx);
         }
     }
@@ -322,6 +331,7 @@ raft_replication_probe(Raft *raft, NodeId id, uint64_t match)
     RaftPeer *peer = &raft->peers[id];
 
     g_assert(match >= peer->match_index && match <= raft->log.last_index);
+    raft_pace_wake(raft, id);
     peer->match_index = match;
     peer->next_index = match + 1;
     peer->mode = RAFT_PROBE;

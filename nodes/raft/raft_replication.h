@@ -19,8 +19,8 @@ void raft_replication_meet(Raft *raft, NodeId peer);
 void raft_replication_part(Raft *raft, NodeId peer, Effects *fx);
 void raft_replication_heartbeat(Raft *raft, Effects *fx);
 /* Sends peers the entries that they lack and have room for. Call it at the end
- * of each step. */
-void raft_replication_flush(Raft *raft, Effects *fx);
+ * of each step. It serves either the @idle learners, or all other peers. */
+void raft_replication_flush(Raft *raft, bool idle, Effects *fx);
 /* Asks @peer whether this node still leads: sends an AppendRequest that it can
  * only accept. It does not count as a heartbeat, because it does not show
  * whether entries were lost. */

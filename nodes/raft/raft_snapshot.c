@@ -10,6 +10,7 @@
 #include "nodes/hash.h"
 #include "nodes/probes.h"
 #include "nodes/raft/raft_install.h"
+#include "nodes/raft/raft_pace.h"
 #include "nodes/raft/raft_record.h"
 #include "nodes/raft/raft_witness.h"
 
@@ -284,6 +285,9 @@ raft_snapshot_compact(Raft *raft, Effects *fx)
     uint64_t first = MIN(raft->snapshot.index, raft->log.written_index) + 1;
     uint64_t bytes = 0, most = raft_snapshot_log_limit(raft) / 4;
 
+    if (raft->paces_learners && raft->role == RAFT_LEADER) {
+        raft_pace_release(raft, fx); /* or they would need the snapshot */
+    }
     while (first > raft->log.first_index &&
            raft->snapshot.index + 1 - first < trailing &&
            (bytes += raft_record_size(raft_log_at(&raft->log, first - 1))) <=

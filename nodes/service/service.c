@@ -13,6 +13,7 @@
 #include "nodes/service/service_server.h"
 #include "nodes/service/service_settings.h"
 #include "nodes/raft/raft_monitor.h"
+#include "nodes/raft/raft_pace.h"
 #include "nodes/raft/raft_replication.h"
 #include "nodes/raft/raft_witness.h"
 
@@ -205,6 +206,12 @@ service_protocol_leader(const MemberProtocol *protocol)
 }
 
 void
+service_protocol_pace(const MemberProtocol *protocol)
+{
+    ((const Replica *)protocol->self)->raft->paces_learners = true;
+}
+
+void
 service_protocol_hurry(const MemberProtocol *protocol, NodeSet *nodes,
                        Effects *fx)
 {
@@ -214,7 +221,14 @@ service_protocol_hurry(const MemberProtocol *protocol, NodeSet *nodes,
     for (NodeId id = 0; (id = node_set_next(nodes, id)) != 0;) {
         if (!leads || id == raft->self || raft_members_part(raft, id) < 0) {
             node_set_remove(nodes, id);
-        } else if (raft->peers[id].match_index >= raft->commit_index) {
+            continue;
+        }
+        if (raft->peers[id].idle) {
+            /* Raft's step has ended, so another one sends the entries. */
+            effects_timer(fx, RAFT_TIMER_GATHER, raft->now);
+        }
+        raft_pace_wake(raft, id);
+        if (raft->peers[id].match_index >= raft->commit_index) {
             raft_replication_ask(raft, id, fx);
             node_set_remove(nodes, id);
         }

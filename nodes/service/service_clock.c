@@ -4,6 +4,7 @@
 
 #include "nodes/probes.h"
 #include "nodes/raft/raft_idle.h"
+#include "nodes/raft/raft_pace.h"
 #include "nodes/service/service_leader.h"
 #include "nodes/service/service_log.h"
 
@@ -126,6 +127,7 @@ service_clock_propose(ServiceGroup *group, Raft *raft, Effects *fx)
     if (!service_leader_may_propose(group, raft)) {
         return;
     }
+    raft_pace_wake_all(raft); /* only members that keep up can agree */
     command.time = agreed_time(group, raft);
     if (command.time == SIM_NEVER) {
         return;

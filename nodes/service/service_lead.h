@@ -64,6 +64,7 @@ SimTime service_lead_lag(ServiceLead *lead, NodeId node);
  *   if a voter would become a learner, or if witnesses alone would be a
  *   majority of the voters.
  *
+ * All new members that one step asks for become learners with one entry.
  * A voter is removed only when most other voters answer and have all entries
  * that were applied at the first call. The promotion of a learner that stops
  * answering is put off, so that other changes can go on. */

@@ -29,6 +29,7 @@ typedef struct Turn {
     uint64_t proposed; /* the index of its last command */
     SimTime wanted;    /* what it returned */
     SimTime retry;     /* for a change of members; monotonic clock */
+    NodeSet learners;  /* new members, which are added when it returns */
     /* By node: the applied index when its removal was first asked for, or 0. */
     uint64_t removals[RAFT_MEMBERS_MAX + 1];
     /* By node: a committed index, and the steady time since which it is due. */
@@ -162,6 +163,11 @@ take_turn(ServiceLeader *leader, unsigned place)
             MIN(turn->lead.since, time); /* the clock may have gone back */
         turn->wanted =
             turn->part->service->lead(turn->part->state, &turn->lead);
+        if (!node_set_is_empty(&turn->learners)) {
+            raft_members_add_learners(leader->raft, &turn->learners,
+                                      leader->fx);
+            turn->learners = (NodeSet){0};
+        }
         if (turn->wanted <= now) {
             turn->wanted = now + PAUSE;
         }
@@ -194,15 +200,13 @@ ServiceRole
 service_lead_role(const ServiceLead *lead, NodeId node)
 {
     const Raft *raft = ((const Turn *)lead)->leader->raft;
-    const RaftConfiguration *all = raft_members_at(raft, raft->commit_index);
+    int part =
+        raft_members_part_in(raft_members_at(raft, raft->commit_index), node);
 
-    for (unsigned i = 0; i < all->count; i++) {
-        if (all->members[i].id == node) {
-            return raft_part_votes((int)all->members[i].part) ? SERVICE_VOTER
-                                                              : SERVICE_LEARNER;
-        }
+    if (part < 0) {
+        return SERVICE_ABSENT;
     }
-    return SERVICE_ABSENT;
+    return raft_part_votes(part) ? SERVICE_VOTER : SERVICE_LEARNER;
 }
 
 ServiceStatus
@@ -219,6 +223,9 @@ service_lead_member(ServiceLead *lead, NodeId node, ServiceRole role)
 
     if (node < 1 || node > raft->node_count) {
         return SERVICE_MISMATCH;
+    }
+    if (role == SERVICE_ABSENT) {
+        node_set_remove(&turn->learners, node);
     }
     if (role != SERVICE_ABSENT) {
         turn->removals[node] = 0;
@@ -238,8 +245,11 @@ service_lead_member(ServiceLead *lead, NodeId node, ServiceRole role)
     } else if (role == SERVICE_VOTER && part >= 0) {
         ready = ready && part == 0 && follows(turn, node, 0);
     }
-    if (ready && raft->votes && raft->configuration->cluster != 0 &&
-        raft_members_change(raft, &change, turn->leader->fx) != NULL) {
+    ready = ready && raft->votes && raft->configuration->cluster != 0;
+    if (ready && part < 0 && role != SERVICE_ABSENT) {
+        node_set_add(&turn->learners, node);
+    } else if (ready && node_set_is_empty(&turn->learners) &&
+               raft_members_change(raft, &change, turn->leader->fx) != NULL) {
         return SERVICE_MISMATCH;
     }
     turn->retry = raft->now + raft->settings.heartbeat;

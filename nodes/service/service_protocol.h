@@ -30,6 +30,9 @@ void *service_protocol_state(const MemberProtocol *protocol,
                              ServiceNumber number);
 /* Returns the leader as far as this node knows, or 0. */
 NodeId service_protocol_leader(const MemberProtocol *protocol);
+/* From now on, learners get entries in batches, up to 300 ms late, unless they
+ * read or service_protocol_hurry() has named them lately. */
+void service_protocol_pace(const MemberProtocol *protocol);
 /* Followers normally learn of a commit with the next entry or heartbeat. If
  * this node leads, tells @nodes at once. Leaves in @nodes only those that still
  * lack committed entries. Call it at the end of a step of @protocol. */

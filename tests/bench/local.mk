@@ -44,7 +44,7 @@ benches += %D%/bench_growth
 %C%_bench_growth_SOURCES = %D%/growth.c $(bench_common) $(bench_launch)
 %C%_bench_growth_CFLAGS = $(BENCH_CFLAGS)
 %C%_bench_growth_LDADD = $(LIBS_SIM)
-EXTRA_DIST += %D%/retention.yaml
+EXTRA_DIST += %D%/retention.yaml %D%/workers.yaml
 
 benches += %D%/bench_handoff
 %C%_bench_handoff_SOURCES = %D%/handoff.c $(bench_common)

@@ -116,6 +116,7 @@ make(const NodeSetup *setup, char *error, size_t error_size)
         return NULL;
     }
     node->setup.config = NULL;
+    service_protocol_pace(&node->services);
     permit_take(setup, PERMIT_RUN);
     raft_kv_take_scopes(setup);
     if (setup->user_file != NULL) {

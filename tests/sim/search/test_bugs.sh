@@ -150,7 +150,6 @@ task-no-fencing task-fencing
 task-never-renewed task-renewal
 task-crash-is-free task-retry
 task-cancel-ended task-final
-task-cancel-leaks task-resources
 task-child-uncounted task-count
 task-head-blocks task-starved
 task-no-reservation task-reserved
@@ -185,6 +184,7 @@ task-retry-unranked task-order
 task-rerun-at-start process-once
 task-keys-not-restored task-replicas
 task-offline-keeps task-late
+task-cancel-leaks task-resources
 EOF
 
 while read -r bug scenario check; do
