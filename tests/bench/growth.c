@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Measures how the cost of the checks grows: with the clients of raft-chaos,
- * and with the messages of a broker that has a short retention. */
+/* Measures how the cost of systems and their checks grows: with the clients of
+ * raft-chaos, the messages of a broker that has a short retention, the members
+ * of SWIM, and the workers of the scheduler. */
 #include <stdlib.h>
 
 #include "tests/bench/bench.h"
@@ -8,6 +9,8 @@
 
 #define CHAOS     BENCH_SOURCE_TOP "/tests/scenarios/raft-chaos.yaml"
 #define RETENTION BENCH_SOURCE_TOP "/tests/bench/retention.yaml"
+#define SWIM      BENCH_SOURCE_TOP "/tests/scenarios/swim-thousand.yaml"
+#define WORKERS   BENCH_SOURCE_TOP "/tests/bench/workers.yaml"
 
 /* Returns the mean CPU seconds of a seed. A seed without a verdict ends the
  * benchmark. */
@@ -44,6 +47,43 @@ retention(const char *self, unsigned rate, unsigned messages)
     return (kib[1] - kib[0]) * 1024 / (2 * messages);
 }
 
+static void
+swim(BenchReport *report, const char *self)
+{
+    unsigned members = bench_tiny() ? 50 : 5000;
+    g_autofree char *count = g_strdup_printf("--set=nodes.count=%u", members);
+    g_autofree char *known =
+        g_strdup_printf("--set=nodes.config.acquainted=%u", members);
+    const char *options[] = {count, known, NULL};
+    Launch launch = launch_run(self, SWIM, options, NULL);
+
+    bench_report_metric(report, "cpu_s_5000_members", launch.cpu_seconds);
+    bench_report_metric(report, "mib_5000_members", launch.kib / 1024);
+}
+
+/* The two sizes run in turn, so that they share the noise of the machine. */
+static void
+workers(BenchReport *report, const char *self)
+{
+    const char *few[] = {NULL}, *many[] = {"--set=nodes.count=256", NULL};
+    BenchSamples small = {0}, large = {0};
+    Launch launch = {0};
+
+    for (unsigned round = 0; round < BENCH_ROUNDS; round++) {
+        launch = launch_run(self, WORKERS, few, NULL);
+        bench_samples_add(&small, launch.cpu_seconds);
+        launch = launch_run(self, WORKERS, many, "--set=nodes.count=20");
+        bench_samples_add(&large, launch.cpu_seconds);
+    }
+    bench_report_metric(report, "cpu_s_16_nodes", bench_samples_median(&small));
+    bench_report_metric(report, "cpu_s_256_nodes",
+                        bench_samples_median(&large));
+    bench_report_ratio(report, "cpu_256_to_16_nodes",
+                       bench_samples_median(&large),
+                       bench_samples_median(&small));
+    bench_report_metric(report, "mib_256_nodes", launch.kib / 1024);
+}
+
 int
 main(G_GNUC_UNUSED int argc, char **argv)
 {
@@ -59,6 +99,8 @@ main(G_GNUC_UNUSED int argc, char **argv)
                         retention(argv[0], 10000, 200000));
     bench_report_metric(&report, "bytes_per_message_at_100",
                         retention(argv[0], 100, 100000));
+    swim(&report, argv[0]);
+    workers(&report, argv[0]);
     bench_report_print(&report);
     return EXIT_SUCCESS;
 }
