@@ -77,11 +77,6 @@ raft_invariants_assert(const Raft *raft)
     if (raft->role == RAFT_CANDIDATE || raft->role == RAFT_LEADER) {
         g_assert(raft->vote == raft->self && !raft->witness);
     }
-    /* A learner that has never led has dealt only with its leader. */
-    if (!raft->votes && raft->sequence == 0 && raft->role == RAFT_FOLLOWER) {
-        assert_peer(raft, raft->leader ?: raft->self);
-        return;
-    }
     for (NodeId id = 1; id <= raft->node_count; id++) {
         assert_peer(raft, id);
     }
