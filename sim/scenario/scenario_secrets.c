@@ -33,22 +33,15 @@
     "\\\\\"(?!key\\\\)([\\w-]+)\\\\\"\\s*:\\s*\\\\\"(?![{$])([^\"\\\\]+))"
 #define CLIENT(names, option)                                                  \
     "\\b(?:" names ")(?:\\s(?:[^;|&\\n]|\\\\\\n)*?)?\\s(" option ")"
+/* clang-format off */
 #define PASSWORD_OPTION                                                        \
-    CLIENT("mysql\\w*|mariadb[-\\w]*", "-p")                                   \
-    "|" CLIENT("(?:redis|valkey|keydb)-(?:cli|benchmark)", "-a +") "|" CLIENT( \
-        "mongo\\w*|cqlsh|cypher-shell|rabbitmqadmin|docker login",             \
-        "-p +") "|" CLIENT("mosquitto_\\w+|sqlcmd",                            \
-                           "-P +") "|" CLIENT("ldap\\w+",                      \
-                                              "-w +") "|\\bsshpass (-p "       \
-                                                      "*)|" CLIENT("curl|"     \
-                                                                   "etcdctl",  \
-                                                                   "(?:-[uU]|" \
-                                                                   "--(?:"     \
-                                                                   "proxy-)?"  \
-                                                                   "user)[ "   \
-                                                                   "=]*['\"]?" \
-                                                                   "[^\\s:]*"  \
-                                                                   ":")
+    CLIENT("mysql\\w*|mariadb[-\\w]*", "-p") "|"                               \
+    CLIENT("(?:redis|valkey|keydb)-(?:cli|benchmark)", "-a +") "|"             \
+    CLIENT("mongo\\w*|cqlsh|cypher-shell|rabbitmqadmin|docker login", "-p +")  \
+    "|" CLIENT("mosquitto_\\w+|sqlcmd", "-P +") "|"                            \
+    CLIENT("ldap\\w+", "-w +") "|\\bsshpass (-p *)|"                           \
+    CLIENT("curl|etcdctl", "(?:-[uU]|--(?:proxy-)?user)[ =]*['\"]?[^\\s:]*:")
+/* clang-format on */
 #define DECLARED  "${secret:"
 #define ENV_DEPTH 3u /* as in apps/api/.env */
 #define ENV_FILE  "\\.env(\\.(?!example|sample|dist|template)\\w+)*$"
