@@ -4,6 +4,8 @@
 #ifndef SEEDBED_EXEC_ALONE_H
 #define SEEDBED_EXEC_ALONE_H
 
+#include <stdint.h>
+
 #include "sim/linux_cmd/exec_suite.h"
 
 /* Prints a line about each test that has failed in the sweep in @folder. A run
