@@ -95,35 +95,56 @@ local function exchange(name, address, method, path, body, headers)
   return answer
 end
 
+-- Returns the path without the segments . and .., and with its query.
+local function without_dots(target)
+  local path, query = target:match("^([^?]*)(.*)")
+  local kept = {}
+  for segment in path:gsub("/%.%.?$", "%0/"):gmatch("/([^/]*)") do
+    if segment == ".." then table.remove(kept) elseif segment ~= "." then kept[#kept + 1] = segment end
+  end
+  return "/" .. table.concat(kept, "/") .. query
+end
+
 -- Returns the address and path that the header Location names, or nil if there is none for plain HTTP.
 local function location_of(answer, address, path)
   local place = (answer.headers.location or ""):match("^[^#]*"):gsub("^[Hh][Tt][Tt][Pp]:", "")
   local host, rest = place:match("^//([^/?]+)/?(.*)")
-  if host then return host:find(":%d+$") and host or host .. ":80", "/" .. rest end
+  if host then return host:lower() .. (host:find(":%d+$") and "" or ":80"), without_dots("/" .. rest) end
   if place == "" or place:find("^[%w+.-]+:") then return nil end
-  return address, (place:find("^/") and "" or path:match(place:find("^?") and "^[^?]*" or "^[^?]*/")) .. place
+  local base = place:find("^/") and "" or path:match(place:find("^?") and "^[^?]*" or "^[^?]*/")
+  return address, without_dots(base .. place)
 end
 
-local has_taken = {} -- by address: true if it has taken the last change that it got from this client
+-- Returns "n1:80" for "10.0.0.1:80", and any other address as it is.
+local function server_of(address)
+  local high, low, port = address:match("^10%.0%.(%d+)%.(%d+):(%d+)$")
+  return high and ("n%d:%s"):format(tonumber(high) * 256 + tonumber(low), port) or address
+end
 
--- Sends a request to `address`, and follows its redirects; with `stay`, only within that address. Returns the word
+local has_taken = {} -- by server: true if it has taken the last change that it got from this client
+
+-- Sends a request to `address`, and follows its redirects; with `stay`, only within that server. Returns the word
 -- of judge(), the reason of a failure, the answer if there is one, and true if another node may get the request.
 local function visit(name, values, negative, address, stay)
   local method, path, body, headers = compose(name, values)
   for hop = 0, REDIRECTS_MAX do
-    local had_taken = has_taken[address] -- Another task may change it meanwhile.
+    local server = server_of(address)
+    local had_taken = has_taken[server] -- Another task may change it meanwhile.
     local answer, outcome, why = exchange(name, address, method, path, body, headers)
     if not answer then return outcome, why, nil, outcome == "failed" end
     outcome, why = judge(name, answer, negative), ("the answer is %d %s"):format(answer.status, answer.body)
+    local to, place = location_of(answer, address, path)
+    local stays = to and server_of(to) == server
+    -- A redirect to another path of the same server, as for a missing slash, says nothing about its role.
+    local moved = stays and place ~= path and matches("307|308", answer)
     -- A leader that has just lost its role may have stored the change. So that one is never sent again.
-    local harmless = READS[name] or not (had_taken or has_taken[address])
-    if not READS[name] then has_taken[address] = outcome == "ok" end
+    local harmless = READS[name] or moved or not (had_taken or has_taken[server])
+    if not (READS[name] or moved) then has_taken[server] = outcome == "ok" end
     if outcome == "ok" or outcome == "negative" or not harmless then return outcome, why, answer, false end
     -- A server may answer 301, 302 or 303 after it has made a change (RFC 9110, section 15.4).
     local unchanged = outcome == "failed" or READS[name]
-    local to, place = location_of(answer, address, path)
     if not (to and matches(unchanged and "301|302|303|307|308" or "307|308", answer)) or
-      hop == REDIRECTS_MAX or stay and to ~= address then
+      hop == REDIRECTS_MAX or stay and not stays then
       return outcome, why, answer, unchanged
     end
     if answer.status == 303 and READS[name] then method, body = "GET", nil end

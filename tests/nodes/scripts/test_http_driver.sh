@@ -115,3 +115,43 @@ rows 0 '[1,null,""]' '[1, null, ""]'
 rows 1 '["a",""]' '["a"]'
 rows 1 '[1,null,2]' '[1,2]'
 rows 2 '[null,[]]' '[null,[]]'
+
+# One correct server. trouble() returns the unusual responses of config.case.
+cat >one.yaml <<'END'
+duration: 30 s
+end_when: [clients]
+nodes:
+  count: 1
+  script: |
+    local rows = {}
+    local function trouble(method, path, headers)
+      local case, redirect = config.case, "HTTP/1.0 %d -\r\nLocation: %s\r\n\r\n"
+      if case == "moved" and path:find("^/v1/") then
+        return redirect:format(308, config.to .. path:sub(5))
+      elseif path:find("..", 1, true) then
+        return "HTTP/1.0 400 -\r\n\r\n"
+      end
+    end
+    listen(function(stream)
+      local method, path = (stream:read("line") or ""):match("^(%u+) (%S*)")
+      local headers = ""
+      repeat local line = stream:read("line"); headers = headers .. (line or "") until not line or line == ""
+      if not method then return end
+      local other = trouble(method, path, headers)
+      if other then return stream:write(other) end
+      rows[#rows + 1] = path:match("e=(%w+)")
+      stream:write("HTTP/1.0 200 OK\r\n\r\n" .. (method == "PUT" and '{"stored": true}' or table.concat(rows, "\n")))
+    end, ":80")
+clients:
+  - {start: 10 ms, workload: inserts, config: {driver: http, port: 80, finish: 2 s, patience: 3 s, add: 'PUT /v1/e={value}', list: GET /v1/}}
+END
+one() {
+    status=$1 config=$2
+    shift 2
+    expect "$status" "$seedbed" run one.yaml --out run --set "nodes.config={$config}" "$@"
+}
+# A redirect to another path of the same server says nothing about its role.
+for to in /v2/ http://10.0.0.1/v2/ HTTP://N1:80/v2/ ./../v2/; do
+    one 0 "case: moved, to: '$to'"
+    misses 0 0
+done
