@@ -147,7 +147,12 @@ local function visit(name, values, negative, address, stay)
       hop == REDIRECTS_MAX or stay and not stays then
       return outcome, why, answer, unchanged
     end
-    if answer.status == 303 and READS[name] then method, body = "GET", nil end
+    if answer.status == 303 and READS[name] then
+      method, body = "GET", nil
+      for key in pairs(headers) do
+        if key:find("^content%-") then headers[key] = nil end
+      end
+    end
     address, path = to, place
   end
 end

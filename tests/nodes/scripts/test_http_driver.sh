@@ -128,6 +128,10 @@ nodes:
       local case, redirect = config.case, "HTTP/1.0 %d -\r\nLocation: %s\r\n\r\n"
       if case == "moved" and path:find("^/v1/") then
         return redirect:format(308, config.to .. path:sub(5))
+      elseif case == "result" and method == "POST" then
+        return redirect:format(303, "/result")
+      elseif case == "result" and method == "GET" and headers:find("content-", 1, true) then
+        return "HTTP/1.0 400 -\r\n\r\nthe body is not JSON"
       elseif path:find("..", 1, true) then
         return "HTTP/1.0 400 -\r\n\r\n"
       end
@@ -155,3 +159,5 @@ for to in /v2/ http://10.0.0.1/v2/ HTTP://N1:80/v2/ ./../v2/; do
     one 0 "case: moved, to: '$to'"
     misses 0 0
 done
+# After a 303, the GET has no headers that describe a body.
+one 0 'case: result' --set 'clients.0.config.list="POST /query {}"'
