@@ -74,6 +74,8 @@ local function judge(name, answer, negative)
   return refused and not confirmed and "failed" or "timeout"
 end
 
+local gave_json = {} -- by name of a request and status: true if such an answer has ever been a JSON object or list
+
 -- Returns the answer. Without one, returns nil, "failed" or "timeout", and the reason.
 local function exchange(name, address, method, path, body, headers)
   local options = {headers = headers, once = not READS[name]}
@@ -84,13 +86,18 @@ local function exchange(name, address, method, path, body, headers)
   end
   local decoded, value = pcall(json.decode, answer.body, "")
   answer.json = decoded and value or nil
-  -- If a server dies, a body without a length looks complete (RFC 9112, section 8). A second answer tells.
-  if READS[name] and answer.unframed and answer.status < 300 and type(answer.json) ~= "table" then
-    local alive, again = pcall(http.request, address, method, path, body, options)
-    local longer = alive and #again.body > #answer.body and again.body:sub(1, #answer.body) == answer.body
-    if not alive or again.status >= 500 or longer then
-      return nil, "timeout", "the answer has no length, and may be incomplete"
+  if answer.status >= 300 then return answer end
+  if type(answer.json) == "table" then
+    gave_json[name .. answer.status] = true
+  elseif answer.unframed then
+    -- If a server dies, a body without a length looks complete (RFC 9112, section 8). The rest may hold an error.
+    local cut = gave_json[name .. answer.status]
+    if READS[name] then
+      local alive, again = pcall(http.request, address, method, path, body, options)
+      cut = not alive or again.status ~= answer.status or
+              #again.body > #answer.body and again.body:sub(1, #answer.body) == answer.body
     end
+    if cut then return nil, "timeout", "the answer has no length, and may be incomplete" end
   end
   return answer
 end

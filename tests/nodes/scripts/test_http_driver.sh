@@ -13,7 +13,7 @@ nodes:
   count: 3
   script: |
     -- Followers answer config.status. With config.keeps, they have stored the change all the same.
-    local rows, keys, changes = {}, {}, 0
+    local rows, keys, changes, reborn = {}, {}, 0, false
     local function store(text)
       local key, value = text:match("^/(.-)=(.*)")
       keys[key], rows[#rows + 1] = value, value
@@ -25,7 +25,9 @@ nodes:
       if not method then return end
       local leader = now() < duration(config.moves or "1 h") and 1 or 2
       local status, body = 200, ""
-      if me.id ~= leader and (path ~= "/" or config.lists) then
+      if reborn and method == "GET" then
+        status, body, reborn = 421, "not leader", false
+      elseif me.id ~= leader and (path ~= "/" or config.lists) then
         status, body = config.status, "not leader"
       elseif method == "GET" then
         body = path == "/" and table.concat(rows, "\n") or keys[path:sub(2)]
@@ -40,6 +42,7 @@ nodes:
       stream:write(("HTTP/1.1 %d -\r\nLocation: %s%s\r\n%s\r\n"):format(status, config.to or "http://n" .. leader, path,
         config.cut and "" or "Content-Length: " .. #body .. "\r\n"))
       if config.cut and now() > duration("1 s") and chance("5%") and status == 200 and body ~= "" then
+        reborn = config.cut == "reborn"
         return stream:write(body:sub(1, 3)) -- as if its process had died
       end
       stream:write(body)
@@ -94,9 +97,11 @@ for to in //n3 https://n1; do
     says 'could not begin.*the answer is 307'
 done
 
-# A body without a length may be cut.
-run 0 'status: 307, cut: true' "$registers" --set=clients.0.count=1
-misses 1 9
+# A body without a length may be cut. The second request may reach a new process, which does not lead.
+for cut in true reborn; do
+    run 0 "status: 307, cut: $cut" "$registers" --set=clients.0.count=1
+    misses 1 9
+done
 
 cat >rows.yaml <<'END'
 duration: 10 s
@@ -132,6 +137,8 @@ nodes:
         return redirect:format(303, "/result")
       elseif case == "result" and method == "GET" and headers:find("content-", 1, true) then
         return "HTTP/1.0 400 -\r\n\r\nthe body is not JSON"
+      elseif case == "cut" and method == "PUT" and #rows > 0 and chance("20%") then
+        return "HTTP/1.0 200 OK\r\n\r\n" .. ('{"error": "no quorum"}'):sub(1, choose{0, 5})
       elseif path:find("..", 1, true) then
         return "HTTP/1.0 400 -\r\n\r\n"
       end
@@ -161,3 +168,6 @@ for to in /v2/ http://10.0.0.1/v2/ HTTP://N1:80/v2/ ./../v2/; do
 done
 # After a 303, the GET has no headers that describe a body.
 one 0 'case: result' --set 'clients.0.config.list="POST /query {}"'
+# The server dies before it has sent the error in its body.
+one 0 'case: cut'
+misses 1 40
