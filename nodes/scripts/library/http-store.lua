@@ -7,6 +7,7 @@ local json = require "json"
 local work = require "workload-steps"
 
 local READS, REDIRECTS_MAX, AVOID_FOR = {read = true, list = true}, 5, duration("10 s")
+local COMPRESSED = {br = true, deflate = true, gzip = true, ["x-gzip"] = true, zstd = true}
 
 local settings, store = {}, {} -- The settings are text. In `config`, 012345 is the number 12345.
 for key, value in ("\n" .. core.config):gmatch("\n([^\n=]+)=([^\n]*)") do settings[key] = value end
@@ -26,13 +27,13 @@ local function compose(name, values)
   local method, path, body = setting(name):match("^(%u+) (/%S*) *(.*)$")
   assert(method, "config." .. name .. " must begin with a method and a path")
   local headers = {["content-type"] = body:find("^[%w_.-]+=") and "application/x-www-form-urlencoded" or
-                     body:find("^[{%[]") and not body:find("^{%a") and "application/json" or "text/plain",
-                   ["accept-encoding"] = "identity"}
+                     body:find("^[{%[]") and not body:find("^{%a") and "application/json" or "text/plain"}
   -- A server may close a kept connection at any time, and only a GET that reads can then be sent again.
   if method ~= "GET" or not READS[name] then headers.connection = "close" end
   for key, value in pairs(settings) do
     if key:find("^header%.") then headers[key:sub(8):lower()] = value end
   end
+  headers["accept-encoding"] = "identity" -- The driver cannot decompress, even if header.NAME asks for that.
   local function fill(text, escape)
     return (text:gsub("{(%a+):?(%w*)}", function(word, coding)
       return values[word] and escape(coding == "base64" and bytes.base64(values[word]) or tostring(values[word]))
@@ -83,6 +84,10 @@ local function exchange(name, address, method, path, body, headers)
   if not good then
     local outcome, why = answer:match("^%S+ %S+: (%a+): (no .*)")
     return nil, outcome == "failed" and outcome or "timeout", why or answer
+  end
+  local coding = answer.headers["content-encoding"] or ""
+  if READS[name] and answer.status < 300 and answer.body ~= "" and COMPRESSED[coding:lower()] then
+    return nil, "timeout", "the answer has the Content-Encoding " .. coding .. "; switch off the server's compression"
   end
   local decoded, value = pcall(json.decode, answer.body, "")
   answer.json = decoded and value or nil

@@ -139,6 +139,8 @@ nodes:
         return "HTTP/1.0 400 -\r\n\r\nthe body is not JSON"
       elseif case == "cut" and method == "PUT" and #rows > 0 and chance("20%") then
         return "HTTP/1.0 200 OK\r\n\r\n" .. ('{"error": "no quorum"}'):sub(1, choose{0, 5})
+      elseif case == "gzip" and method == "GET" and (config.always or #rows > 5 and headers:find("gzip")) then
+        return "HTTP/1.0 200 OK\r\nContent-Encoding: GZip\r\n\r\n\31\139"
       elseif path:find("..", 1, true) then
         return "HTTP/1.0 400 -\r\n\r\n"
       end
@@ -171,3 +173,8 @@ one 0 'case: result' --set 'clients.0.config.list="POST /query {}"'
 # The server dies before it has sent the error in its body.
 one 0 'case: cut'
 misses 1 40
+# A compressed body is no data.
+one 2 'case: gzip, always: true'
+says 'Content-Encoding GZip'
+one 0 'case: gzip' --set 'clients.0.config={driver: http, port: 80, finish: 2 s, patience: 3 s, add: "PUT /e={value}", list: GET /,
+    header.Accept-Encoding: gzip}'
