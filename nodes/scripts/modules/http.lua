@@ -75,7 +75,7 @@ local function take_answer(stream, deadline, method)
   local empty = method == "HEAD" or status == 101 or status == 204 or status == 304
   local answer = {status = status, headers = headers, body = ""}
   if not empty then answer.body, answer.unframed = take_body(stream, headers, deadline) end
-  if (headers["content-type"] or ""):find("json") then
+  if (headers["content-type"] or ""):lower():find("json") then
     local good, value = pcall(json.decode, answer.body)
     if good then answer.json = value end
   end

@@ -13,7 +13,7 @@ nodes:
   count: 1
   script: |
     local answers = {
-      chunks = "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\nContent-Type: application/json\r\n" ..
+      chunks = "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\nContent-Type: Application/JSON\r\n" ..
         'Transfer-Encoding: chunked\r\n\r\n2;x\r\n{"\r\n5\r\na":1}\r\n0\r\nT: 1\r\n\r\n',
       head = "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n",
       rest = "HTTP/1.0 404 Not Found\r\n\r\nall the rest",
