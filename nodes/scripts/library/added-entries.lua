@@ -1,15 +1,13 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- The entries that this client has added, and the checks that the workloads `entries` and `inserts` share.
 -- An entry has its `id`, its `value`, and the marks `sent` and `acknowledged`, or else maybe `refused`.
-local client = require "seedbed.client"
-local core = require "seedbed.core"
 local work = require "workload-steps"
 
 -- An id has 13 digits, so that it differs from the other numbers in a row, and fits a column of text or numbers.
 local VALUE = "%f[%d](7" .. ("%d"):rep(12) .. ")%f[%D](%l*)"
 local LETTERS = "abcdefghijklmnopqrstuvwxyz"
 
-local added, by_id, marks = {LOST = "an acknowledged entry is lost"}, {}, 0
+local added, by_id, marks = {}, {}, 0
 
 -- Returns a number that is higher than all earlier ones. Unlike times, these order the events of one instant.
 function added.mark()
@@ -56,18 +54,16 @@ function added.judge(source, counts, damaged)
       return wrong, {("%s has %s %d times; history.jsonl has its request"):format(source, entry.id, times)}
     end
     if text then
-      local same = #entry.id
-      while text:byte(same + 1) == entry.value:byte(same + 1) do same = same + 1 end
-      return "an entry is damaged", {("%s has only the first %d of the %d bytes of %s"):format(
-        source, same, #entry.value, entry.id)}
+      return "an entry is damaged", {("%s has %s, but only the first %d of its %d bytes are right"):format(
+        source, entry.id, work.common_length(text, entry.value), #entry.value)}
     end
   end
 end
 
--- Judges the rows of all replicas, for the module `replicas`. must_stay(entry, kept) is true if the entry may not
--- be lost; `kept` has the ids that are on some replica.
-function added.judge_replicas(rows, must_stay)
-  local kept, names, lost = {}, {}, {}
+-- Judges the rows of all replicas, for the module `replicas`. must_stay(entry) is true if the entry may not be
+-- lost. Adds the ids that are on some replica to `kept`.
+function added.judge_replicas(rows, must_stay, kept)
+  local names, lost, read = {}, {}, nil
   for node, list in pairs(rows) do
     local counts, damaged = added.count(list)
     local wrong, lines = added.judge("n" .. node, counts, damaged)
@@ -76,19 +72,25 @@ function added.judge_replicas(rows, must_stay)
     for id in pairs(counts) do kept[id] = true end
   end
   for _, entry in ipairs(added) do
-    if #names > 0 and must_stay(entry, kept) and not kept[entry.id] then lost[#lost + 1] = entry.id end
+    if #names > 0 and must_stay(entry) and not kept[entry.id] then
+      if entry.acknowledged then lost[#lost + 1] = entry.id else read = read or entry end
+    end
   end
-  if #lost == 0 then return nil end
-  return added.LOST, {("missing on %s: %d of %d entries; history.jsonl has their requests"):format(
-    table.concat(names, ", "), #lost, #added), table.concat(lost, " ", 1, math.min(#lost, 10))}
+  if #lost > 0 then
+    return "an acknowledged entry is lost", {("missing on %s: %d of %d entries; history.jsonl has their requests"):format(
+      table.concat(names, ", "), #lost, #added), table.concat(lost, " ", 1, math.min(#lost, 10))}
+  elseif read then
+    return "an entry that was read is lost", {("%s had %s, which was never acknowledged"):format(read.reader, read.id),
+                                              "missing on " .. table.concat(names, ", ")}
+  end
 end
 
 -- Adds entries until list() shows one, because a wrong template would look like a lost entry later. Returns false
 -- if that fails, and makes the verdict unknown. `name` is the setting that list() uses.
 function added.begin(store, size, name, list)
   require("history").model("none")
-  local good, why = pcall(eventually, config.patience or "20 s", function()
-    added.add(store, size)
+  local function shows(bytes)
+    added.add(store, bytes)
     local rows = list()
     local counts, damaged = added.count(rows)
     for _, entry in ipairs(added) do
@@ -96,10 +98,12 @@ function added.begin(store, size, name, list)
     end
     error(("config.%s does not show an added entry; its first row is %s"):format(
       name, (rows[1] or "missing"):sub(1, 200)), 0)
-  end, "200 ms")
+  end
+  local good, why = pcall(eventually, config.patience or "20 s", function() shows(size) end, "200 ms")
   if not good then
-    local advice = size and size > 13 and ("; if the server cannot store %d bytes, lower config.size"):format(size)
-    core.probe("script", "the workload could not begin: " .. why .. (advice or ""), 0, client.VERDICT)
+    local small = size and pcall(eventually, "1 s", function() shows() end, "200 ms")
+    work.doubt("the workload could not begin: " .. why:gsub("^[%w-]+%.lua:%d+: ", "") ..
+               (small and ("; it works with 13 bytes, but not with %d, so lower config.size"):format(size) or ""))
   end
   return good
 end

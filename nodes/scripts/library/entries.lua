@@ -3,22 +3,20 @@
 -- It needs the methods of inserts.lua, and calls them from several tasks. If the store has read_all(), which returns
 -- rows, config.reads is a promise about that method. Otherwise it is one about list().
 local added = require "added-entries"
-local client = require "seedbed.client"
-local core = require "seedbed.core"
 local compare = require "replicas"
 local work = require "workload-steps"
 
 local MS, LEAST, BYTES_MAX = duration("1 ms"), 30, 200000
 local linearizable, durable = config.reads == "linearizable", config.loses == "nothing"
 local views = {} -- the reads that have succeeded: `source`, `at`, `entries`, `counts`, and `ended` if linearizable
+local answered = {} -- by node: true if list() has ever worked
 local suspicion -- the first read that was not linearizable: a message and lines of detail
 
-local function doubt(why) core.probe("script", why, 0, client.VERDICT) end
 local function describe(view) return ("%s at %.3f s of the client"):format(view.source, view.at / 1e9) end
 
 local told = {} -- A run goes on after a known failure.
 local function violate(why, lines)
-  if not told[why] then core.probe("script", why .. "\n" .. table.concat(lines, "\n"), 2, client.VERDICT) end
+  if not told[why] then work.violate(why, lines) end
   told[why] = true
 end
 
@@ -46,7 +44,7 @@ local function judge_linearizable(view, began)
   for _, entry in ipairs(added) do
     if view.counts[entry.id] then
       if entry.missed and entry.missed.ended < began then suspect_stale(entry) end
-      entry.seen = entry.seen or view.ended
+      if not entry.seen then entry.seen, entry.reader = view.ended, describe(view) end
     elseif known(entry) < horizon then
       entry.missed = entry.missed or view
       if durable then suspect_stale(entry) end
@@ -60,21 +58,26 @@ local function judge_linearizable(view, began)
   end
 end
 
+local function list(store, node)
+  local rows = store:list(node)
+  answered[node] = true
+  return rows
+end
+
 -- Reads the rows of `node`, or with nil those of read_all(), and judges them. Returns the view.
 local function read(store, node)
   local view, began = {source = node and "n" .. node or "config.read", at = now(), entries = {}}, added.mark()
-  local rows, damaged
+  local damaged
   work.record("list", view.source, nil, function()
-    rows = work.without_effect(node and store.list or store.read_all, store, node)
-    return #rows
-  end)
-  view.counts, damaged = added.count(rows)
-  for _, entry in ipairs(added) do
-    if view.counts[entry.id] then
-      view.entries[#view.entries + 1] = entry
-      if not node then view.counts[entry.id] = 1 end -- These rows may be one text, with both keys and values.
+    view.counts, damaged = added.count(work.without_effect(node and list or store.read_all, store, node))
+    for _, entry in ipairs(added) do
+      if view.counts[entry.id] then
+        view.entries[#view.entries + 1] = entry
+        if not node then view.counts[entry.id] = 1 end -- These rows may be one text, with both keys and values.
+      end
     end
-  end
+    return #view.entries
+  end)
   local wrong, lines = added.judge(view.source, view.counts, damaged)
   if wrong then violate(wrong, lines) end
   if linearizable and not (node and store.read_all) then judge_linearizable(view, began) end
@@ -99,15 +102,15 @@ end
 
 -- Waits until the replicas agree, and judges their rows. Returns the ids in them.
 local function settle(store)
-  local kept = {}
+  local kept
   compare(store, function(rows)
-    local wrong, lines, certain = added.judge_replicas(rows, function(entry, ids)
-      kept = ids
-      return durable and known(entry) < math.huge
-    end)
+    kept = {}
+    for node in pairs(rows) do answered[node] = true end
+    local function must_stay(entry) return durable and known(entry) < math.huge end
+    local wrong, lines, certain = added.judge_replicas(rows, must_stay, kept)
     if wrong or config.loses ~= "newest" then return wrong, lines, certain end
     return find_hole(kept)
-  end)
+  end, answered)
   return kept
 end
 
@@ -152,6 +155,7 @@ local function run(store, finish, largest)
   -- A restart shows only as a node that has not answered. Its first answers matter most.
   local function watch(node)
     local failures, limit = 0, shape.silent and stop or finish
+    work.try(read, store, node)
     while pause(failures > 0 and math.min(2 * failures, 20) * MS or (shape.read_ms + bytes // 500) * MS, limit) do
       local good = work.try(read, store, node)
       if good and failures > 0 then count("reads_after_outage") end
@@ -174,19 +178,22 @@ end
 return function(store)
   local largest, lossy = config.size or 200, config.loses == "newest" or config.loses == "any"
   if not ((linearizable or config.reads == "stale") and (durable or lossy)) then
-    return doubt("state what the store promises: config.reads is linearizable or stale, " ..
+    return work.doubt("state what the store promises: config.reads is linearizable or stale, " ..
                  "and config.loses is nothing, newest or any")
   end
+  if me.incarnation > 1 then
+    return work.doubt("a fault has restarted the client, which forgot its entries; leave it out of that fault")
+  end
   assert(math.type(largest) == "integer" and largest >= 13, "config.size must be at least 13")
-  if not added.begin(store, largest, "list", function() return store:list(choose(nodes)) end) or
+  if not added.begin(store, largest, "list", function() return list(store, choose(nodes)) end) or
     store.read_all and not added.begin(store, largest, "read", function() return store:read_all() end) then
     return
   end
   local finish = duration(config.finish or now() + duration("10 s"))
   if now() < finish then
     run(store, finish, largest)
-  elseif me.incarnation == 1 then
-    doubt("config.finish has passed before the workload began; raise it")
+  else
+    work.doubt("config.finish has passed before the workload began; raise it")
   end
 
   -- Nothing is written first, because a write may heal a replica. The rows also tell a lost entry from a stale read.

@@ -268,7 +268,8 @@ end
 
 return {store = function()
   for key in pairs(settings) do setting(key:match("^(%a+)%.[oa][kt]$") or key) end
-  assert(settings.port and (settings.list or settings.write), "config needs port, and either list, or read and write")
+  if not (settings.list or settings.write) then error("config needs either list, or read and write", 0) end
+  if settings.list or not config.address then setting("port") end
   if settings.setup then work.insist(ask, "setup", {}) end
   if settings.write then work.insist(read_back, "ready" .. me.id) end
   return store

@@ -9,6 +9,7 @@ return function(store)
   if not added.begin(store, nil, "list", function() return store:list(choose(nodes)) end) then return end
   work.run(function() added.add(store) end)
   work.insist(added.add, store)
-  compare(store, function(rows) return added.judge_replicas(rows, function(entry) return entry.acknowledged end) end)
+  local function must_stay(entry) return entry.acknowledged end
+  compare(store, function(rows) return added.judge_replicas(rows, must_stay, {}) end)
   count("clients_finished")
 end

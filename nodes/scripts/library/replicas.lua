@@ -1,19 +1,14 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- Asks each replica for its own rows, until all agree. store:list(node) returns a list of strings.
-local client = require "seedbed.client"
-local core = require "seedbed.core"
 local work = require "workload-steps"
 
 local PAUSE, ROWS_SHOWN = duration("500 ms"), 5
 -- signature_older_words() knows these words, and "the replicas also differ".
 local BEHIND, DIVERGED = "a replica stays behind", "the replicas have diverged"
 
-local function doubt(why) core.probe("script", why, 0, client.VERDICT) end
-
 -- Returns a part of `row` that shows where it begins to differ from `other`.
 local function cut(row, other)
-  local same = 0
-  while other and same < #row and row:byte(same + 1) == other:byte(same + 1) do same = same + 1 end
+  local same = work.common_length(row, other or "")
   if #row > 160 and same > 100 then row = row:sub(1, 60) .. "..." .. row:sub(same - 20) end
   return row == "" and '""' or (#row > 160 and row:sub(1, 160) .. "..." or row):gsub("\n", " ")
 end
@@ -62,25 +57,27 @@ local function worst_difference(rows)
   return why, lines
 end
 
--- Returns the rows by node, and why the first node without rows has none.
+-- Returns the rows by node, why the first node without rows has none, and that node.
 local function read_all(store)
-  local tasks, rows, silent = {}, {}, nil
+  local tasks, rows, silent, first = {}, {}, nil, nil
   for index, node in ipairs(nodes) do tasks[index] = spawn(work.try, store.list, store, node) end
   for index, node in ipairs(nodes) do
     local good, result = await(tasks[index])
     if good and config.sort then table.sort(result) end
-    if good then rows[node] = result else silent = silent or {("n%d: %s"):format(node, result)} end
+    if good then rows[node] = result end
+    if not (good or silent) then silent, first = {("n%d: %s"):format(node, result)}, node end
   end
-  return rows, silent
+  return rows, silent, first
 end
 
 -- judge(rows by node) is optional. If the rows are wrong, it returns a message, lines of detail, and
 -- true if waiting cannot help. Only time without a fault and without a change uses up config.patience.
-return function(store, judge)
-  if #nodes < 2 and not judge then return doubt("nothing was compared: there is only one replica") end
+-- `answered` is optional, too. It has the nodes for which list() has ever worked, and no other is blamed for its silence.
+return function(store, judge, answered)
+  if #nodes < 2 and not judge then return work.doubt("nothing was compared: there is only one replica") end
   local patience, known, changed_at, changes = duration(config.patience or "20 s"), {}, now(), 0
   while true do
-    local rows, silent = read_all(store)
+    local rows, silent, silent_node = read_all(store)
     local total, changed, final = 0, false, nil
     local why, lines = worst_difference(rows)
     for node, list in pairs(rows) do
@@ -98,13 +95,16 @@ return function(store, judge)
     if changed then changed_at, changes = now(), changes + 1 end
     local late = now() - changed_at >= patience
     if late and total == 0 and not judge then
-      return doubt("nothing was compared: " .. (silent and silent[1] or "config.list finds no row on any replica"))
+      return work.doubt("nothing was compared: " .. (silent and silent[1] or "config.list finds no row on any replica"))
     elseif final then
-      return core.probe("script", why .. "\n" .. table.concat(lines, "\n"), 2, client.VERDICT)
+      return work.violate(why, lines)
+    elseif late and lines == silent and answered and not answered[silent_node] then
+      return work.doubt("config.list has never worked for " .. silent[1] ..
+                        "; each node must answer it by itself, within the client's timeout")
     elseif late then
-      core.probe("script", why .. "\n" .. table.concat(lines, "\n"), 2, client.VERDICT, patience)
+      work.violate(why, lines, patience)
     elseif changes > 10 + patience // PAUSE then
-      return doubt("the rows keep changing; end the writers first, and list only the data")
+      return work.doubt("the rows keep changing; end the writers first, and list only the data")
     end
     sleep(PAUSE)
   end

@@ -10,7 +10,19 @@ local least = 0 -- how many calls must succeed in work.run
 local outlasts_faults = false -- see work.insist
 
 -- Makes the verdict unknown, unless the run is violated.
-local function doubt(why) core.probe("script", why, 0, require("seedbed.client").VERDICT) end
+function work.doubt(why) core.probe("script", why, 0, require("seedbed.client").VERDICT) end
+
+-- Violates the run with a message and lines of evidence. With a duration, only after so long without a fault.
+function work.violate(why, lines, ...)
+  core.probe("script", why .. "\n" .. table.concat(lines, "\n"), 2, require("seedbed.client").VERDICT, ...)
+end
+
+-- Returns how many bytes at the beginning of two texts are equal.
+function work.common_length(a, b)
+  local same = 0
+  while same < #a and a:byte(same + 1) == b:byte(same + 1) do same = same + 1 end
+  return same
+end
 
 -- Returns the user, password and database as they are written. In `config`, 012345 is the number 12345.
 function work.login()
@@ -31,7 +43,7 @@ function work.start(workload, driver)
     return store
   end)
   assert(good or me.incarnation == 1, result)
-  if not good then return doubt("the workload could not begin: " .. tostring(result)) end
+  if not good then return work.doubt("the workload could not begin: " .. tostring(result)) end
   least, outlasts_faults = 30, true
   workload(result)
 end
@@ -59,7 +71,7 @@ end
 function work.run(f)
   local finish, succeeded = duration(config.finish or now() + duration("10 s")), 0
   if now() >= finish and me.incarnation == 1 then
-    doubt("config.finish has passed before the workload began; raise it")
+    work.doubt("config.finish has passed before the workload began; raise it")
   end
   while now() < finish do
     if work.try(f) then succeeded = succeeded + 1 end

@@ -70,6 +70,10 @@ for wrong in read.at=other finish=1ms; do
     says "config\\.${wrong%%[.=]*}"
 done
 expect 254 "$seedbed" run entries.yaml --no-out "$promise.loses=some"
+expect 2 "$seedbed" run entries.yaml --no-out "$promise.port=1"
+! grep -q 'config\.size' stdout || fail "the size is not the cause"
+expect 2 "$seedbed" run entries.yaml --no-out --set 'faults.timed=[{at: 1 s, kind: kill, nodes: clients, for: 100 ms}]'
+says 'restarted the client'
 
 # A printed seed comes with its options, and the evidence is everywhere.
 sweep 1 7..7 "$bug=diverge" --guided
@@ -84,10 +88,17 @@ cat >rows.lua <<'END'
 local all, open, reads = {}, {}, 0
 return {store = function()
   return {add = function(_, value)
+    assert(#value <= (config.longest or #value), "failed: too long")
     all[#all + 1], open[value] = value, true
+    if #all == config.unsure then
+      sleep("5 s")
+      config.drop = config.unsure
+      error("timeout: no answer")
+    end
     sleep(config.fork and "500 ms" or 0)
     open[value] = nil
   end, list = function(_, node)
+    assert(node ~= config.mute or now() < duration(config.from or 0), "timeout: no answer")
     local rows, gap = {}, config.gap and #all + 1
     sleep(gap and #all > 0 and "500 ms" or 0)
     reads = reads + 1
@@ -115,6 +126,17 @@ says 'two reads contradict each other'
 expect 1 "$seedbed" run rows.yaml --no-out --set clients.0.workload=entries \
     "$promise.gap=true" "$promise.reads=linearizable" "$promise.loses=nothing"
 says ': a read is stale$'
+set -- "$seedbed" run rows.yaml --no-out --set clients.0.workload=entries "$promise.reads=linearizable" \
+    "$promise.loses=nothing"
+expect 2 "$@" "$promise.longest=50"
+says 'lower config\.size'
+expect 1 "$@" "$promise.unsure=2" "$promise.finish=4s"
+says ': an entry that was read is lost$'
+# Only a node for which the request has worked is blamed for its silence.
+expect 2 "$@" "$promise.mute=2"
+says 'never worked for n2'
+expect 1 "$@" "$promise.mute=2" "$promise.from=1s"
+says ': a replica does not answer$'
 
 # The entries of older versions accept what they accepted then, and no more.
 echo '- {kind: "workload: the replicas differ in their rows, or in the order of them", message: them$, reason: old}' >differ.yaml
