@@ -13,6 +13,7 @@
 #include "sim/commands/test_wording.h"
 #include "sim/linux_util/suite_progress.h"
 #include "sim/scenario/scenario_command.h"
+#include "sim/util/mask.h"
 
 typedef struct Judged {
     NodeId client;
@@ -109,7 +110,8 @@ judge_case(CommandTests *tests, NodeId id, const TestCase *one)
         property->tolerated++;
         if (tests->tolerated++ == 0) {
             g_autofree char *line =
-                g_strdup_printf("%s: %.160s", property->name, message);
+                g_strdup_printf("%s: %.*s", property->name,
+                                (int)mask_cut(message, 160), message);
 
             add_line(tests->firsts, "tolerated", line);
             add_line(tests->firsts, "", one->reason);

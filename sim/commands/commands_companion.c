@@ -15,6 +15,7 @@
 #include "sim/commands/sdk_line.h"
 #include "sim/companion/trace_words.h"
 #include "sim/util/mount_wire.h"
+#include "sim/util/mask.h"
 
 void
 commands_companion_ending(GString *out, uint64_t status)
@@ -240,11 +241,10 @@ commands_companion_clean(Slice bytes)
 void
 commands_companion_copy(char *out, size_t size, Slice bytes)
 {
-    g_autofree char *text =
-        commands_companion_clean(slice_sub(bytes, 0, MIN(bytes.size, size)));
+    g_autofree char *text = commands_companion_clean(bytes);
     const char *end;
 
-    g_strlcpy(out, text, size);
+    mask_copy(out, text, size);
     (void)g_utf8_validate(out, -1, &end);
     out[end - out] = '\0';
 }

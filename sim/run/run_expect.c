@@ -14,6 +14,7 @@
 #include "sim/scenario/scenario_command.h"
 #include "sim/scenario/scenario_waits.h"
 #include "sim/scenario/selector.h"
+#include "sim/util/mask.h"
 
 static bool seeds_differ(const RunExpect *run);
 static bool may_miss(const Fault *fault);
@@ -427,6 +428,7 @@ run_expect_violate(RunResult *result, const char *check, SimTime at,
                    const char *format, ...)
 {
     RunViolation *violation;
+    g_autofree char *message = NULL;
     va_list arguments;
 
     if (result->violation_count++ >= RUN_VIOLATIONS_MAX) {
@@ -437,9 +439,9 @@ run_expect_violate(RunResult *result, const char *check, SimTime at,
     violation->at = at;
     violation->since = at;
     va_start(arguments, format);
-    g_vsnprintf(violation->message, sizeof(violation->message), format,
-                arguments);
+    message = g_strdup_vprintf(format, arguments);
     va_end(arguments);
+    mask_copy(violation->message, message, sizeof(violation->message));
     return violation;
 }
 

@@ -111,7 +111,7 @@ static void
 offer_doubt(const RunObserver *observer, RunResult *result, const char *why)
 {
     if (result->unknown[0] == '\0' && why[0] != '\0') {
-        g_strlcpy(result->unknown, why, sizeof(result->unknown));
+        mask_copy(result->unknown, why, sizeof(result->unknown));
         if (observer->known != NULL) {
             run_known_filter_unknown(observer->known, result, observer->now);
         }
@@ -277,7 +277,7 @@ find_wanted(const GPtrArray *found, const char *signature)
         }
         g_strlcpy(named.check, one->check, sizeof(named.check));
         g_strlcpy(named.name, one->name, sizeof(named.name));
-        g_strlcpy(named.message, one->message, sizeof(named.message));
+        mask_copy(named.message, one->message, sizeof(named.message));
         signature_of_violation(&named, own);
         if (strcmp(signature, own) == 0 ||
             signature_was(signature, own, named.message)) {
@@ -353,7 +353,7 @@ run_verdict_count_known(void *data)
         RunViolation next = {.at = violation->at};
 
         g_strlcpy(next.check, violation->check, sizeof(next.check));
-        g_strlcpy(next.message, violation->message, sizeof(next.message));
+        mask_copy(next.message, violation->message, sizeof(next.message));
         describe(observer, observer->known_count, &next);
         if (!run_known_may_accept(observer->known, &next)) {
             break;
@@ -370,7 +370,7 @@ tell_checks(const RunObserver *observer, RunResult *result)
     unsigned first = find_wanted(found, observer->options->signature);
 
     checks_summarise(observer->checks, summary);
-    g_strlcpy(result->summary, summary->str, sizeof(result->summary));
+    mask_copy(result->summary, summary->str, sizeof(result->summary));
     tell_properties(observer->checks, result);
     g_clear_pointer(&surplus, g_array_unref);
     for (unsigned n = 0; n < found->len; n++) {
@@ -387,7 +387,7 @@ tell_checks(const RunObserver *observer, RunResult *result)
             RunViolation more = {.at = violation->at};
 
             g_strlcpy(more.check, violation->check, sizeof(more.check));
-            g_strlcpy(more.message, violation->message, sizeof(more.message));
+            mask_copy(more.message, violation->message, sizeof(more.message));
             describe(observer, i, &more);
             run_known_filter(observer->known, result, &more);
             surplus = surplus ?: g_array_new(FALSE, FALSE, sizeof more);

@@ -75,6 +75,7 @@ add_encoded(const char *value, bool common)
 {
     g_autofree char *text = g_strconcat(common ? "  :" : "  ", value, NULL);
     g_autoptr(GString) hex = g_string_new(NULL);
+    g_autoptr(GString) spaced = g_string_new(NULL); /* as in traces */
 
     for (size_t i = 0, size = strlen(text) - 2; i < 3 && size >= 5; i++) {
         g_autofree char *code =
@@ -87,7 +88,9 @@ add_encoded(const char *value, bool common)
     }
     for (; !common && *value != '\0'; value++) {
         g_string_append_printf(hex, "%02x", (guchar)*value);
+        g_string_append_printf(spaced, "%02x ", (guchar)*value);
     }
+    mask_add("", g_strchomp(spaced->str), "");
     mask_add("", hex->str, "");
     mask_add("", g_string_ascii_up(hex)->str, "");
 }
@@ -366,6 +369,19 @@ declare_one(const YamlNode *root, const char *start, GString *unset)
     return NULL;
 }
 
+/* Returns true if the placeholder at @start is in the path of a request such as
+ * "GET /list", and its value has a blank. The driver ends the path there. */
+static bool
+splits_path(const char *text, const char *start)
+{
+    const char *word = start + strlen(DECLARED);
+    g_autofree char *before = g_strndup(text, (gsize)(start - text));
+    g_autofree char *name = g_strndup(word, strcspn(word, "}"));
+
+    return MATCHES("^[A-Z]+ /\\S*$", before) &&
+           strchr(g_getenv(name) ?: "", ' ') != NULL;
+}
+
 /* @path has the keys above @node, each with a dot before it. */
 static bool
 declare_below(const YamlNode *root, const YamlNode *node, GString *path,
@@ -389,6 +405,11 @@ declare_below(const YamlNode *root, const YamlNode *node, GString *path,
                   "texts";
         g_autofree char *place = yaml_tree_place(node, false);
 
+        if (wrong == NULL && strstr(path->str, ".config.") != NULL &&
+            splits_path(node->text, at)) {
+            wrong = "but its value has a blank, which ends the path of a "
+                    "request; write %20 for it in the value";
+        }
         if (!(good = wrong == NULL)) {
             g_set_error(error, YAML_TREE_ERROR, 0, "%s%s: found %.*s}, %s",
                         place, path->str + (path->len > 0),
@@ -432,6 +453,12 @@ scenario_secrets_fill(char *text)
         text = g_strjoinv(pair[1], parts);
     }
     return text;
+}
+
+char *
+scenario_secrets_hide(char *text)
+{
+    return scenario_secrets_declared != NULL ? mask_text(text) : text;
 }
 
 void

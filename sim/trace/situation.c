@@ -11,6 +11,7 @@
 #include "sim/metrics/membership.h"
 #include "sim/scenario/plan.h"
 #include "sim/trace/fault_names.h"
+#include "sim/util/mask.h"
 
 #define LAST_LINES 16u
 #define MORE_LINES 10u /* lines after situation_hold() */
@@ -220,7 +221,8 @@ keep_lines(Situation *situation, const char *text)
         char **slot = &situation->lines[situation->line_count++ % LAST_LINES];
 
         g_free(*slot);
-        *slot = g_strndup(text, MIN(size, LINE_SHOWN));
+        *slot = g_strndup(text, size > LINE_SHOWN ? mask_cut(text, LINE_SHOWN)
+                                                  : size);
         text += size + (text[size] == '\n');
         situation->more += situation->held != NULL;
     }
@@ -258,7 +260,7 @@ situation_text(const Situation *situation, char *text)
         g_string_append_printf(out, "    %s\n",
                                situation->lines[i % LAST_LINES]);
     }
-    g_strlcpy(text, out->str, SITUATION_SIZE);
+    mask_copy(text, out->str, SITUATION_SIZE);
 }
 
 /* Returns the description without the lines of the trace. */

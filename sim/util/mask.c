@@ -6,6 +6,10 @@
 #include <stdbool.h>
 #include <sys/stat.h>
 
+/* The fewest bytes that are taken for a part of a secret. */
+#define PART_LEAST      16u
+#define PART_LEAST_DOTS 4u /* beside the dots that show a cut */
+
 static GSList *masks; /* each is a text, a NUL, and its replacement */
 static bool is_private;
 
@@ -49,10 +53,14 @@ take_escape(const char *text, const char **secret)
 {
     gunichar letter = g_utf8_get_char_validated(*secret, -1);
     size_t at = strspn(text, "\\"); /* JSON may be inside JSON */
+    bool is_byte = at == 0 || text[at] == 'x' || g_ascii_isdigit(text[at]);
     char code[32];
 
     if (*text == '%') {
         sprintf(code, "%%%02x", (unsigned char)**secret);
+    } else if (at > 0 && is_byte) {
+        sprintf(code, text[at] == 'x' ? "x%02x" : "%03o",
+                (unsigned char)**secret);
     } else if (text[at] == '&' && g_ascii_ispunct(**secret)) {
         g_autofree char *entity = g_markup_escape_text(*secret, 1);
 
@@ -76,8 +84,30 @@ take_escape(const char *text, const char **secret)
          !g_str_has_prefix(text + strlen(code), code + 1))) {
         return 0;
     }
-    *secret = at > 0 ? g_utf8_next_char(*secret) : *secret + 1;
+    *secret = is_byte ? *secret + 1 : g_utf8_next_char(*secret);
     return at + strlen(code);
+}
+
+/* Returns true if Seedbed may show @shown in place of the byte @own. */
+static inline bool
+stands_for(char shown, char own)
+{
+    return shown == '*' ||
+           ((shown == '?' || shown == ' ') && !g_ascii_isprint(own)) ||
+           (shown == '\'' && (own == '`' || own == '"'));
+}
+
+/* Returns true if @text begins with dots that show a cut. They may follow a
+ * quote, or the remains of a character. */
+static bool
+begins_with_dots(const char *text)
+{
+    while (g_str_has_prefix(text, "\uFFFD")) {
+        text += strlen("\uFFFD");
+    }
+    text += strspn(text, "\\\" [");
+    text += g_str_has_prefix(text, "&quot;") ? strlen("&quot;") : 0;
+    return g_str_has_prefix(text, "...") || g_str_has_prefix(text, "…");
 }
 
 /* Returns the length of @secret at the start of @text, or 0. A message may have
@@ -86,42 +116,104 @@ static size_t
 length_at(const char *text, const char *secret, bool may_be_cut)
 {
     const char *start = secret;
-    size_t at = 0, least;
+    size_t at = 0, replaced = 0, size;
 
     for (size_t escape; *secret != '\0'; at += MAX(escape, 1)) {
         if ((escape = take_escape(text + at, &secret)) > 0) {
             continue;
         }
-        if (text[at] == *secret || (text[at] == '+' && *secret == ' ') ||
-            (text[at] == ' ' && !g_ascii_isprint(*secret))) {
+        if (text[at] == ' ' && text[at + 1] != ' ' && *secret == ' ') {
+            secret += strspn(secret, " \t"); /* traces join white space */
+        } else if (text[at] == *secret || (text[at] == '+' && *secret == ' ')) {
             secret++;
+        } else if (stands_for(text[at], *secret)) {
+            secret++;
+            replaced++;
         } else if (text[at] == '#' && g_ascii_isdigit(*secret)) {
             secret += strspn(secret, G_CSET_DIGITS);
-        } else {
-            break;
+        } else if (text[at] != '"' || at == 0 || text[at - 1] != '"') {
+            break; /* CSV doubles a quote */
         }
     }
-    least = g_str_has_prefix(text + at, "...#") ? 4 : 16; /* a field of a row */
-    return (*secret == '\0'
-                ? at >= 3
-                : may_be_cut && MIN(at, (size_t)(secret - start)) >= least)
+    if (at - replaced < 3) {
+        return 0;
+    }
+    size = MIN(at, (size_t)(secret - start));
+    return *secret == '\0' ||
+                   (may_be_cut &&
+                    size >= (begins_with_dots(text + at) ? PART_LEAST_DOTS
+                                                         : PART_LEAST))
                ? at
                : 0;
+}
+
+/* A quick test that spares most calls of length_at(). */
+static inline bool
+may_begin(char shown, char own)
+{
+    return shown == own || shown == '%' || shown == '\\' || shown == '#' ||
+           shown == '&' || stands_for(shown, own);
+}
+
+/* Returns the length of an end of @secret at the start of @text, or 0. */
+static size_t
+length_of_end(const char *text, const char *secret)
+{
+    size_t length = 0;
+
+    for (size_t left = strlen(secret); length == 0 && left >= PART_LEAST_DOTS;
+         left--, secret++) {
+        length = may_begin(*text, *secret) ? length_at(text, secret, false) : 0;
+    }
+    return length;
+}
+
+/* Returns true if dots that show a cut stand before @at in @text. */
+static inline bool
+follows_dots(const char *text, const char *at)
+{
+    return (at - text >= 3 && memcmp(at - 3, "...", 3) == 0) ||
+           (at - text >= 5 && memcmp(at - 5, "...] ", 5) == 0);
+}
+
+size_t
+mask_cut(const char *text, size_t most)
+{
+    size_t size = strnlen(text, most);
+
+    for (size_t at = size - MIN(size, PART_LEAST - 1);
+         text[size] != '\0' && at < size; at++) {
+        for (const GSList *mask = masks; mask != NULL; mask = mask->next) {
+            if (at + length_at(text + at, mask->data, false) > size) {
+                return at;
+            }
+        }
+    }
+    return size;
+}
+
+void
+mask_copy(char *out, const char *text, size_t size)
+{
+    g_strlcpy(out, text, mask_cut(text, size - 1) + 1);
 }
 
 char *
 mask_text(char *text)
 {
     for (const GSList *mask = masks; mask != NULL; mask = mask->next) {
-        const char *stars = strchr(mask->data, '\0') + 1;
+        const char *secret = mask->data, *stars = strchr(secret, '\0') + 1;
         g_autofree char *old = text;
         size_t length;
         GString *out = g_string_new(NULL);
 
         for (const char *at = old; *at != '\0'; at += MAX(length, 1)) {
-            length = *at == *(char *)mask->data || strchr("%\\#&", *at)
-                         ? length_at(at, mask->data, *stars == '*')
+            length = may_begin(*at, *secret)
+                         ? length_at(at, secret, *stars == '*')
                          : 0;
+            if (length == 0 && follows_dots(old, at) && *stars == '*') {
+                length = length_of_end(at, secret);
+            }
             out = length > 0 ? g_string_append(out, stars)
                              : g_string_append_c(out, *at);
         }

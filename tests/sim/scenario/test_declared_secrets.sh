@@ -77,6 +77,57 @@ END
 expect 1 "$seedbed" run http.yaml --no-out
 says ' 2 times'
 
+expect 254 env 'TWO=zebra Two2' "$seedbed" run http.yaml --no-out '--set=clients.0.config.list=GET /?t=${secret:TWO}'
+grep -q 'a blank, which ends the path' stderr || fail "$(cat stderr)"
+expect 1 env 'TWO=zebra Two2' "$seedbed" run http.yaml --no-out
+
+# Seedbed replaces, escapes and cuts bytes for display. Each step moves the cuts by 7 bytes.
+cat >shown.yaml <<'END'
+duration: 9 s
+nodes:
+  count: 1
+  variables: {WORD: "${secret:WORD}", PAD: 0}
+  command: 'sleep 1; printf "%${PAD}s %s %${PAD}s.\n" a "$WORD" b | tr -c "[:graph:]\n\200-\377" " " | sed "s/   /aaa/g"; exit 3'
+clients:
+  - config: {word: "${secret:WORD}"}
+    script: |
+      for pad = 0, 130, 7 do
+        send(1, ("x"):rep(pad) .. config.word)
+        require("history").record("write", "key", ("x"):rep(pad) .. config.word, function() end)
+      end
+  - config: {word: "${secret:WORD}", pad: 0}
+    script: |
+      sleep("2 s")
+      error(("x"):rep(tonumber(config.pad)) .. config.word)
+END
+cat >stream.yaml <<'END'
+duration: 9 s
+nodes: {count: 1, script: 'listen(function(stream) while stream:read() do end end, ":80") sleep("1 s") error("end")'}
+clients:
+  - config: {word: "${secret:WORD}"}
+    script: |
+      local stream = connect("n1:80")
+      for pad = 0, 130, 7 do
+        stream:write(("x"):rep(pad) .. config.word)
+        sleep("1 ms")
+      end
+END
+# hides SCENARIO [OPTION...]
+hides() {
+    rm -rf shown
+    expect 1 "$seedbed" run "$@" --out shown --trace text
+    expect 0 "$seedbed" pack shown --no-secrets --out shown.tar.gz
+    tar -xzOf shown.tar.gz >unpacked
+    ! grep -raoE '.{0,9}(Zq7p|5a 71 37 70|Kx91|91Wv).{0,20}' shown unpacked || fail "$WORD is shown: $*"
+}
+for word in Zq7pässwörtKx91Wv 'üKx91  "a"  Zq7p-Wv' Zq7p-plain-and-long-Kx91Wv; do
+    export WORD="$word"
+    hides stream.yaml
+    hides shown.yaml --set nodes.variables.PAD=148
+done
+hides shown.yaml --set nodes.variables.PAD=100
+hides shown.yaml --set 'nodes.command=sleep 9' --set clients.1.config.pad=485
+
 # A replay needs its input files as they are.
 echo "$TWO" >input
 expect 1 "$seedbed" run s.yaml --out shared --set 'nodes.share=[input]' --set 'nodes.command=cat input; sleep 99'
