@@ -6,6 +6,19 @@
 
 #include "sim/checks/checks.h"
 
+/* The kind of an unknown verdict leaves out these words. */
+#define AFTER_FAULTS_IN_FORCE                                                  \
+    "a fault is still in force; if it is the cause, let it end earlier with "  \
+    "`for`; otherwise "
+
+/* Returns the advice for a host that still waits when the run ends. */
+static inline const char *
+after_faults_advice(int faults_in_force)
+{
+    return faults_in_force > 0 ? AFTER_FAULTS_IN_FORCE "raise the duration"
+                               : "raise the duration";
+}
+
 /* Client @id began at @began, and has not finished when the run ends. Reports a
  * violation with the words @state if it has had enough time. */
 static inline void

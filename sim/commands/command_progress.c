@@ -19,7 +19,7 @@ doubt_unfinished(CommandChecks *self, NodeId id)
         name, !host->begun ? "has not begun" : host->state ?: "still runs",
         !host->begun          ? "let it start before the end"
         : host->state != NULL ? "let it go on"
-                              : "raise the duration");
+                              : after_faults_advice(self->faults_in_force));
 
     if (host->begun && host->state == NULL) {
         after_faults_judge(self->checks, id, host->began,

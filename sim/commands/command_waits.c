@@ -6,6 +6,7 @@
 #include "sim/commands/command_last_words.h"
 #include "sim/commands/commands_companion.h"
 #include "sim/scenario/scenario_command.h"
+#include "sim/checks/after_faults.h"
 
 static void
 append_waiter(GString *why, const CommandChecks *self, const NodeGroup *waiter)
@@ -52,8 +53,11 @@ command_waits_doubt(CommandChecks *self, GString *why, NodeId id,
         g_string_append(why, "has ended with an error");
     } else if (host->error != NULL) {
         g_string_append_printf(why, "has not got that far: %s", host->error);
-    } else if (host->state != NULL || stage >= SCENARIO_STAGE_ENDED) {
-        g_string_append(why, host->state ?: "still runs; raise the duration");
+    } else if (host->state != NULL) {
+        g_string_append(why, host->state);
+    } else if (stage >= SCENARIO_STAGE_ENDED) {
+        g_string_append_printf(why, "still runs; %s",
+                               after_faults_advice(self->faults_in_force));
     } else if (scenario_command_health(command).command != NULL) {
         g_string_append(why, "has not finished a health check; lower "
                              "health.interval, or raise the duration");

@@ -11,6 +11,7 @@
 #include "sim/run/stall_watch.h"
 #include "sim/util/mask.h"
 #include "sim/scenario/scenario_secrets.h"
+#include "sim/checks/after_faults.h"
 
 /* A word of at least this many hexadecimal digits is a hash. */
 #define HASH_DIGITS 8u
@@ -304,6 +305,7 @@ signature_of_message(const char *message)
     g_autoptr(GString) text = g_string_new(NULL);
 
     without_numbers(message, text);
+    g_string_replace(text, AFTER_FAULTS_IN_FORCE, "", 0);
     return signature_portable(text->str);
 }
 

@@ -41,6 +41,8 @@ linearizability: key #: no order of its operations explains that process # was t
     $idle, expect: {linearizable: true}, clients: [{script: 'local h = require "history"; h.invoke("write", "a", 1):ok(); sleep(9); h.invoke("read", "a"):ok(2)'}]
 unknown: the script of client # has not finished: it waits at s.yaml:#; raise the duration, or declare it as background work
     $idle, clients: [{script: 'sleep("9 s")'}]
+unknown: the script of client # has not finished: it waits at s.yaml:#; raise the duration, or declare it as background work
+    $idle, clients: [{script: 'sleep("9 s")'}], faults: {timed: [{at: 1 s, kind: crash, nodes: n1}]}
 END
 
 requires_commands

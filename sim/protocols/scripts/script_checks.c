@@ -445,7 +445,8 @@ script_checks_finished(const Checks *checks, NodeId id)
 /* Returns why the script of @host has not finished at @end. The caller owns the
  * text. */
 static char *
-unfinished(const ScriptHost *host, const ClientGroup *group, SimTime end)
+unfinished(const ScriptChecks *self, const ScriptHost *host,
+           const ClientGroup *group, SimTime end)
 {
     if (!host->begun || group->start >= end) {
         return g_strdup("it has not begun; let it start before the end");
@@ -454,7 +455,8 @@ unfinished(const ScriptHost *host, const ClientGroup *group, SimTime end)
         return g_strdup_printf("the client %s at %s; let it go on", host->state,
                                host->place);
     }
-    return g_strdup_printf("it waits at %s; raise the duration", host->place);
+    return g_strdup_printf("it waits at %s; %s", host->place,
+                           after_faults_advice(self->faults_in_force));
 }
 
 static void
@@ -474,7 +476,7 @@ judge_client(ScriptChecks *self, NodeId id, const ClientGroup *group,
     if (host->begun && host->state == NULL) {
         after_faults_judge(self->checks, id, host->began, host->place);
     }
-    reason = unfinished(host, group, end);
+    reason = unfinished(self, host, group, end);
     why = g_strdup_printf("the script of client %u%s has not finished: %s, or "
                           "declare it as background work",
                           id, trace_words_member(groups, id), reason);

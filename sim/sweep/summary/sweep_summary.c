@@ -78,16 +78,20 @@ sweep_summary_doubt(const Conditions *conditions,
                     const GArray *properties, bool tests_unmet)
 {
     const char *end = conditions_value(conditions, "end_when");
-    uint64_t drawn = 0, applied = 0, mattered = 0;
+    uint64_t drawn = 0, applied = 0, mattered = 0, begun = 0;
 
     for (unsigned i = 0; i < FAULT_KIND_COUNT; i++) {
         /* Without traffic, no burst is drawn. */
         drawn += faults[i].drawn + faults[i].configured;
+        begun += faults[i].drawn - faults[i].after_end;
         applied += faults[i].applied;
         mattered += faults[i].mattered;
     }
     if (drawn > 0 && mattered == 0 && end != NULL &&
         g_regex_match_simple("(^|[[ ])clients([],]|$)", end, G_REGEX_RAW, 0)) {
+        if (begun > 0 && applied == 0) {
+            return g_strdup("no fault hit a node in any run");
+        }
         return g_strconcat(
             applied == 0
                 ? "in every run, the clients ended before a fault began"

@@ -39,6 +39,8 @@ run 2 'halt()'
 says 'the client halted at t.yaml:9;'
 run 2 'sleep("5 s")' "$(hit '500 ms' pause ', for: 1 ms')"
 says 'it waits at t.yaml:9; raise the duration'
+run 2 'sleep("5 s")' '--set=faults.timed=[{at: 1 ms, kind: crash, nodes: n1}]'
+says 't.yaml:9; a fault is still in force; if it is the cause, let it end earlier'
 run 2 'assert(false)' "$(hit '0 s' crash)"
 says 'it has not begun'
 run 2 'assert(false)' --set 'clients.tester.start=3 s'

@@ -264,6 +264,8 @@ sweep 0 --set duration=1s
 echo 'sleep 4' >c.sh
 sweep 2 "$awaited"
 says 'unknown: no fault mattered'
+sweep 2 "$awaited" --set faults.timed.0.nodes=leader
+says 'unknown: no fault hit a node in any run$'
 sweep 0 "$awaited" --set faults.timed.0.kind=kill
 printf 'sleep 2; sh junit.sh good "a\357\277\277=EPIPE"' >c.sh
 sweep 2

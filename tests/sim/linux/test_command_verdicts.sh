@@ -30,6 +30,8 @@ says '^ *\| 14$'
 says_not '^ *\| 13$'
 client 2 'sleep 10'
 says 'the command of client 2 has not finished: it still runs; raise the duration'
+client 2 'sleep 10' --set 'faults.timed=[{at: 1 s, kind: crash, nodes: n1}]'
+says 'it still runs; a fault is still in force; if it is the cause'
 client 0 'sleep 10' --set clients.0.background=true
 client 2 true --set 'clients.0.start=6 s'
 says 'it has not begun'
