@@ -24,6 +24,7 @@
 #include "sim/util/html.h"
 #include "sim/util/json_read.h"
 #include "sim/util/whole_file.h"
+#include "nodes/scripts/modules/script_operation.h"
 
 /* The picture that is drawn if the history is not linearizable. */
 #define HISTORY_PICTURE "linearizability.svg"
@@ -240,6 +241,17 @@ put_headline(GString *out, const ReportData *data)
                     json_read_text(first, "name"));
         return;
     }
+    /* The client has only noticed the failure. */
+    if (strcmp(check, "workload") == 0) {
+        const char *message = json_read_text(first, "message");
+        const char *rows = strstr(message, SCRIPT_OPERATION_EVIDENCE);
+
+        g_string_append(out, "The workload found a failure: ");
+        html_text_size(out, message,
+                       rows != NULL ? (size_t)(rows - message)
+                                    : strlen(message));
+        return;
+    }
     if (strcmp(check, "log-violation") == 0) {
         html_text(out, json_read_text(first, "message"));
         return;
@@ -394,6 +406,17 @@ put_refusals(GString *out, const ReportData *data)
     g_string_append(out, told != NULL ? "</dl></section>\n" : "");
 }
 
+/* Maelstrom's workloads have the same check, but a page of their own. */
+static const char *
+source_of(const ReportData *data, const CompanionCheck *check)
+{
+    return strcmp(check->name, "workload") == 0 &&
+                   g_regex_match_simple("(?m)^[^#\\n]*\\bmaelstrom\\b",
+                                        data->scenario ?: "", G_REGEX_RAW, 0)
+               ? "docs/test/maelstrom.md"
+               : check->source;
+}
+
 /* With @explain, adds what the check demands. */
 static void
 put_failure(GString *out, const ReportData *data, JsonNode *violation,
@@ -429,7 +452,7 @@ put_failure(GString *out, const ReportData *data, JsonNode *violation,
         g_string_append(out, "<p>What must hold: ");
         html_text(out, check->text);
         g_string_append(out, ". <span class=\"note\">(");
-        html_text(out, check->source);
+        html_text(out, source_of(data, check));
         g_string_append(out, ")</span></p>\n");
     }
     g_string_append(out, "<p class=\"note\"><code>");

@@ -98,7 +98,7 @@ static const CompanionCheck check_names[] = {
     {"observer", "what the script under expect demands",
      "docs/simulate/scripts.md"},
     {"workload", "what a built-in workload demands of the answers",
-     "docs/test/maelstrom.md"},
+     "docs/test/workloads.md"},
     {0}};
 
 static const CompanionClient clients[] = {{.name = SCENARIO_SCRIPT_PROGRAM,
