@@ -11,8 +11,16 @@
 /* The most new entries that are printed. summary.json has all of them. */
 #define NEW_SHOWN 32u
 
+uint64_t
+sweep_known_seed(uint64_t number)
+{
+    const ResultsTry *try = results_try(number);
+
+    return try != NULL ? try->seed : number;
+}
+
 void
-sweep_known_print_options(FILE *stream, const SweepSummary *summary,
+sweep_known_print_command(FILE *stream, int indent, const SweepSummary *summary,
                           unsigned variant, uint64_t seed)
 {
     g_autofree char *command =
@@ -22,7 +30,7 @@ sweep_known_print_options(FILE *stream, const SweepSummary *summary,
 
     g_assert(options != NULL);
     if (strcmp(options, plain) != 0) {
-        fprintf(stream, "; seed %" PRIu64 " needs:%s", seed, options);
+        fprintf(stream, "%*s%s\n", indent, "", command);
     }
 }
 
@@ -65,12 +73,11 @@ sweep_known_print(FILE *stream, const SweepSummary *summary)
             fputs("<- did not occur; if it is fixed, remove its entry\n",
                   stream);
         } else {
-            fprintf(stream, "%" PRIu64 " run%s, such as seed %" PRIu64 ": %s",
-                    one->runs, one->runs == 1 ? "" : "s", one->first_seed,
-                    one->reason);
-            sweep_known_print_options(stream, summary, one->first_variant,
+            fprintf(stream, "%" PRIu64 " run%s, such as seed %" PRIu64 ": %s\n",
+                    one->runs, one->runs == 1 ? "" : "s",
+                    sweep_known_seed(one->first_seed), one->reason);
+            sweep_known_print_command(stream, 14, summary, one->first_variant,
                                       one->first_seed);
-            fputc('\n', stream);
         }
     }
 }
@@ -88,8 +95,8 @@ sweep_known_print_new(FILE *stream, const SweepSummary *summary)
     for (unsigned i = 0; i < MIN(summary->groups->len, NEW_SHOWN); i++) {
         const ResultsGroup *one =
             &g_array_index(summary->groups, ResultsGroup, i);
-        g_autofree char *entry =
-            known_failures_entry(one->portable, one->first_seed);
+        g_autofree char *entry = known_failures_entry(
+            one->portable, sweep_known_seed(one->first_seed));
 
         g_string_append(text, entry ?: "");
     }
@@ -99,7 +106,8 @@ sweep_known_print_new(FILE *stream, const SweepSummary *summary)
         g_autofree char *reason = signature_of_message(one->message);
         g_autofree char *kind =
             g_strconcat(KNOWN_FAILURES_UNKNOWN, reason, NULL);
-        g_autofree char *entry = known_failures_entry(kind, one->first_seed);
+        g_autofree char *entry =
+            known_failures_entry(kind, sweep_known_seed(one->first_seed));
 
         g_string_append(text, g_str_equal(one->message, RESULTS_KNOWN_OUTDATED)
                                   ? ""

@@ -13,10 +13,14 @@ bool sweep_known_occurred(const SweepSummary *summary);
 /* Returns true if a run without faults has the failure of @group. */
 bool sweep_known_without_faults(const SweepSummary *summary,
                                 const ResultsGroup *group);
-/* Continues a line with the options that `seedbed run` needs to repeat @seed
- * of @variant. Prints nothing if --seed is enough. */
-void sweep_known_print_options(FILE *stream, const SweepSummary *summary,
-                               unsigned variant, uint64_t seed);
+/* Returns the value of --seed for the run @number. A try of a guided sweep has
+ * a number that is not its seed. */
+uint64_t sweep_known_seed(uint64_t number);
+/* Prints a line with the command that repeats @seed of @variant, after @indent
+ * blanks. Prints nothing if --seed is enough. */
+void sweep_known_print_command(FILE *stream, int indent,
+                               const SweepSummary *summary, unsigned variant,
+                               uint64_t seed);
 /* Prints the run without faults, and how often each entry matched. */
 void sweep_known_print(FILE *stream, const SweepSummary *summary);
 /* Prints the entries that would accept the new kinds. */

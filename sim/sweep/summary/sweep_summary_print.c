@@ -123,12 +123,12 @@ sweep_summary_print_tested(FILE *stream, const SweepSummary *summary)
 
         fprintf(stream,
                 "  %-11s %" PRIu64 " of %" PRIu64 " runs, such as seed %" PRIu64
-                ": %s",
+                ": %s\n",
                 i == 0 ? "excused" : "", one->count,
-                sweep_summary_runs(summary), one->first_seed, one->message);
-        sweep_known_print_options(stream, summary, one->first_variant,
+                sweep_summary_runs(summary), sweep_known_seed(one->first_seed),
+                one->message);
+        sweep_known_print_command(stream, 14, summary, one->first_variant,
                                   one->first_seed);
-        fputc('\n', stream);
     }
     print_idle(stream, summary);
     print_rates(stream, summary);
@@ -335,10 +335,11 @@ print_group(FILE *stream, const SweepSummary *summary, unsigned at)
     const char *rows = g_str_has_prefix(group->signature, "workload: ")
                            ? strstr(group->message, SCRIPT_OPERATION_EVIDENCE)
                            : NULL;
+    bool has_capsule =
+        !odd && group->capsule_variant != 0 && !summary->options->no_capsules;
     g_autofree char *command =
-        !odd && group->capsule_variant != 0 && !summary->options->no_capsules
-            ? shell_word_replay(capsule)
-            : sweep_job_command(summary->options, &fastest, verb);
+        has_capsule ? shell_word_replay(capsule)
+                    : sweep_job_command(summary->options, &fastest, verb);
 
     fprintf(stream, "  %s\n", group->signature);
     /* The signature of a test or a property lacks the values. */
@@ -355,26 +356,25 @@ print_group(FILE *stream, const SweepSummary *summary, unsigned at)
             "    %s%" PRIu64 " %s%s, first seed %" PRIu64 ", fastest %" PRIu64
             " (%" PRIu64 " event%s, %.3f s)",
             news[g_array_index(summary->news, SweepNews, at)], group->count,
-            unit, group->count == 1 ? "" : "s", group->first_seed,
-            group->fastest_seed, group->fastest_events,
+            unit, group->count == 1 ? "" : "s",
+            sweep_known_seed(group->first_seed),
+            sweep_known_seed(group->fastest_seed), group->fastest_events,
             group->fastest_events == 1 ? "" : "s",
             (double)group->fastest_virtual_ns / 1e9);
     if (summary->options->variant_count > 1) {
         fprintf(stream, " with %s",
                 summary->options->variants[group->fastest_variant - 1].name);
     }
-    sweep_known_print_options(stream, summary, group->first_variant,
-                              group->first_seed);
-    if (fastest.seed != group->first_seed &&
-        results_try(fastest.seed) != NULL) {
-        sweep_known_print_options(stream, summary, fastest.variant,
-                                  fastest.seed);
-    }
     if (sweep_known_without_faults(summary, group)) {
         fputs("\n    it also fails without faults", stream);
     }
     fputc('\n', stream);
     stall_output_print(stream, 6, group->stall);
+    if (has_capsule || group->first_seed != fastest.seed ||
+        group->first_variant != fastest.variant) {
+        sweep_known_print_command(stream, 4, summary, group->first_variant,
+                                  group->first_seed);
+    }
     fprintf(stream, "    %s\n\n", command);
 }
 
@@ -397,7 +397,7 @@ print_unknowns(FILE *stream, const SweepSummary *summary)
                 "  unknown: %s\n    %" PRIu64 " %s%s, first seed %" PRIu64
                 "\n    %s\n\n",
                 one->message, one->count, unit, one->count == 1 ? "" : "s",
-                one->first_seed, command);
+                sweep_known_seed(one->first_seed), command);
     }
     if (all->len > GROUPS_SHOWN) {
         fprintf(stream, "  ... and %u more reason%s in summary.json\n\n",

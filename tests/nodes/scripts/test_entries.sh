@@ -78,7 +78,7 @@ grep -q 'n3 has [0-9]* rows; row 4' found/failures/*/run.json
 grep -q 'n3 has [0-9]* rows; row 4' found/failures/*/report.html
 grep -q 'The workload found a failure: the replicas have diverged<' found/failures/*/report.html || fail "the headline"
 grep -q '(docs/test/workloads.md)' found/failures/*/report.html || fail "the page cites another manual"
-eval "expect 1 \"\$seedbed\" run entries.yaml $(sed -n 's/.*; seed 7 needs://p' stdout) --out again"
+eval "expect 1 $(grep '^ *[^ ]*seedbed run entries.yaml --seed 7 ' stdout) --out again"
 [ "$(grep '"digest"' again/run.json)" = "$(grep '"digest"' found/failures/*/run.json)" ] || fail "another run"
 
 # This driver's lists are in config.n1 and config.n2. With `fork`, each read lacks another entry that is under way.

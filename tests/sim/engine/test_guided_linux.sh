@@ -74,6 +74,8 @@ says 'points  *5 reached'
 says 'snapshots  *saved the start'
 says 'always with the same digest'
 grep -q 'after: "open /.*count"' tried/failures/*/plan.yaml || fail "no point"
+says_not 'seed [0-9]{9}'
+expect 1 sh -c "$(grep ' run s.yaml --seed [1-6] ' stdout)"
 expect 1 "$seedbed" replay tried/failures/*
 says '^the same'
 

@@ -75,7 +75,8 @@ says ': 1 kind of failure is ongoing$'
 # Liveness excuses unusual turns. The page begins with the violations.
 "$seedbed" sweep raft.yaml --repeat 5 --out nights/2026-01-03/able --set name=able \
     --set 'faults={}' --set buggify=on --set 'expect={liveness: {within: 2 s}}' >stdout || true
-says '^  excused     [1-5] of 5 runs, such as seed [1-5]: liveness: .* unusual turns; seed [1-5] needs: .* buggify=on '
+says '^  excused     [1-5] of 5 runs, such as seed [1-5]: liveness: .* unusual turns$'
+says '^ {14}[^ ]*seedbed run raft.yaml --seed [1-5] .* buggify=on '
 cp -R nights/2026-01-03/able nights/2026-01-01
 expect 0 "$seedbed" trend nights --json
 says '"excused" : [1-5],'
