@@ -393,6 +393,22 @@ is_guarded(const Race *self, const TryObservation *once,
             !try_case_unlike(base, once, base->after, NULL));
 }
 
+/* Returns true if the only difference is further rows, in tables that a second
+ * twin does not read. Such rows may be the history of a change that is right. */
+static bool
+only_appends(const TryCase *self)
+{
+    bool appends = !try_case_reads(self, self->after->retry, NULL);
+
+    for (size_t i = 0; i < self->ruling.tables.n_all; i++) {
+        const TryDifference *one = self->ruling.tables.all[i];
+
+        appends &= one->fate == TRY_DONE || one->harmless ||
+                   (one->got > MAX(one->wanted, 0) && !one->shown.messages);
+    }
+    return appends;
+}
+
 static bool
 is_explained(const Race *self, const TryDifference *wrong)
 {
@@ -465,9 +481,10 @@ by_state(Race *self)
         symptom->rank = symptom->doubtful ? 35 : symptom->rank;
     }
     /* A 5xx in a row may be no guard, and two failures acknowledge nothing. */
-    symptom->doubtful |= (wrong->is_side && !have_both_won(self)) ||
-                         base->after->retry->status[0] == '5' ||
-                         (self->lost[0] && self->lost[1]);
+    symptom->doubtful |=
+        ((wrong->is_side || only_appends(base)) && !have_both_won(self)) ||
+        base->after->retry->status[0] == '5' ||
+        (self->lost[0] && self->lost[1]);
     /* For twins, 6eb69f6b ignored tables and columns with harmless names. */
     if (have_both_won(self) &&
         (!self->twins || base->proven || wrong->excuse ||

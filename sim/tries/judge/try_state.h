@@ -80,7 +80,8 @@ typedef struct TryDifferences {
 TryDifferences try_state_compare(Arena *arena, const TryStates *states);
 /* A tally counts texts. The caller owns it. */
 GTree *try_state_tally(void);
-/* Adds the words that only one run has in its new keys, or in @whole rows. */
+/* Adds the words that only one run has in its new keys, or in @whole rows, and
+ * the numbers of new keys above such a word. */
 void try_state_add_ids(GTree *ids, const TryDifference *one, bool whole);
 /* These return a tally of the columns that differ in more than tokens and @ids,
  * which may be NULL. Without references, the second returns NULL. */

@@ -115,6 +115,10 @@ ROUTES = {
     "password": lambda: ROUTES["enter"](),
     "withdraw": lambda: put("balance = 0") if get("balance") else 402,
     "claim": lambda: 409 if get("count(driver)") else put("driver = 4"),
+    "save": lambda: 200 if get("a") else put("a = 1") and add("visits"),
+    "settle": lambda: 200 if get("a") else put("a = 1, cents = cents + 5") and add("visits"),
+    "sample": lambda: 200 if has("folders") else sql("SELECT nextval('tickets_id_seq')") and sql("INSERT INTO folders VALUES ('a')")
+    and add("tickets") and add("tickets") and put("label_id = (SELECT max(id) FROM tickets)"),
     "mocked": lambda: 500 if dropped else dropped.append(1) or add("tickets"),
     "sulk": lambda: 422 if dropped else attempt(lambda: get("free") and 200, lambda: dropped.append(1) or 422),
     "grumble": lambda: attempt(lambda: get("free") and 200, lambda: 422),
