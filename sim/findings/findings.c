@@ -8,6 +8,7 @@
 #include "sim/commands/command_crashes.h"
 #include "sim/sweep/database/results_private.h"
 #include "sim/sweep/database/results_symptoms.h"
+#include "sim/tries/run/try_lines.h"
 #include "sim/tries/run/try_trial.h"
 #include "sim/tries/tries.h"
 #include "sim/tries/try_limits.h"
@@ -106,7 +107,7 @@ take_example(Findings *findings, sqlite3_stmt *row)
                    .experiments = (unsigned)NUMBER(9),
                    .tries = NUMBER(5),
                    .seed = findings->part->run.seed,
-                   .detail = json_read_parse(results_column(row, 6))};
+                   .detail = try_lines_parse(results_column(row, 6))};
 
     for (unsigned i = 0; i < findings->sweep->known->len; i++) {
         const ResultsKnown *known =

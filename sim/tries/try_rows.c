@@ -6,6 +6,7 @@
 
 #include "sim/sweep/database/results_known.h"
 #include "sim/sweep/database/results_private.h"
+#include "sim/tries/run/try_lines.h"
 #include "sim/tries/tries.h"
 #include "sim/tries/try_limits.h"
 #include "sim/util/json_read.h"
@@ -84,6 +85,10 @@ try_rows_add(Results *results, JsonNode *row, GError **error)
 bool
 try_rows_set_detail(Results *results, JsonNode *row, GError **error)
 {
+    /* store() masks the detail, and must leave its paths. */
+    G_GNUC_UNUSED g_autoptr(JsonNode) detail =
+        try_lines_parse(json_read_text(row, "detail"));
+
     return store(results, "UPDATE request_tries" DETAIL, row, NULL, error) &&
            store(results, "UPDATE try_symptoms" DETAIL, row, NULL, error);
 }

@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 
 static GSList *masks; /* each is a text, a NUL, and its replacement */
+static GSList *spared;
 static bool is_private;
 
 void
@@ -40,6 +41,30 @@ mask_add(const char *before, const char *secret, const char *after)
     if (*secret != '\0' && !g_slist_find_custom(masks, mask, by_length)) {
         masks = g_slist_insert_sorted(masks, g_steal_pointer(&mask), by_length);
     }
+}
+
+void
+mask_spare(const char *text)
+{
+    if (*text != '\0' && !g_slist_find_custom(spared, text, by_length)) {
+        spared = g_slist_prepend(spared, g_strdup(text));
+    }
+}
+
+/* Returns true if the @length bytes at @at of @text are in a spared text. */
+static bool
+is_spared(const char *text, size_t at, size_t length)
+{
+    for (const GSList *one = spared; one != NULL; one = one->next) {
+        size_t size = strlen(one->data);
+
+        for (size_t i = 0; size > length && i <= MIN(at, size - length); i++) {
+            if (strncmp(text + at - i, one->data, size) == 0) {
+                return true;
+            }
+        }
+    }
+    return false;
 }
 
 /* If @text begins with an escape for the next character of *@secret, moves past
@@ -122,6 +147,9 @@ mask_text(char *text)
             length = *at == *(char *)mask->data || strchr("%\\#&", *at)
                          ? length_at(at, mask->data, *stars == '*')
                          : 0;
+            if (length > 0 && is_spared(old, (size_t)(at - old), length)) {
+                length = 0;
+            }
             out = length > 0 ? g_string_append(out, stars)
                              : g_string_append_c(out, *at);
         }

@@ -10,6 +10,8 @@
 /* Hides @secret from now on, where it stands between @before and @after. Any
  * of its characters may be escaped as in URLs, JSON or HTML. */
 void mask_add(const char *before, const char *secret, const char *after);
+/* Shows @text from now on, even if a part of it equals a secret. */
+void mask_spare(const char *text);
 /* Takes @text, and returns it with stars for secrets. The caller owns that. */
 char *mask_text(char *text);
 /* Returns true if one of the texts has stars, and they are equal but for

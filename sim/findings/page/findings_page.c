@@ -11,6 +11,7 @@
 #include "sim/requests/reader.h"
 #include "sim/sweep/database/results_private.h"
 #include "sim/sweep/database/results_symptoms.h"
+#include "sim/tries/run/try_lines.h"
 #include "sim/tries/tries.h"
 #include "sim/util/html.h"
 #include "sim/util/shell_word.h"
@@ -467,7 +468,7 @@ findings_page_of_run(const char *folder)
     g_autofree char *path = g_build_filename(folder, TRIES_FINDING_FILE, NULL);
     g_autofree char *text = NULL;
     g_autoptr(JsonNode) detail = g_file_get_contents(path, &text, NULL, NULL)
-                                     ? json_read_parse(text)
+                                     ? try_lines_parse(text)
                                      : NULL;
     Finding one = {sequence_is(detail, "level", "bug") ? FINDINGS_BUG
                                                        : FINDINGS_SUSPECT,

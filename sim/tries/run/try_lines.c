@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "sim/util/json_read.h"
+#include "sim/util/mask.h"
 
 #define SAMPLES 3u /* so that any two are a majority */
 
@@ -348,4 +349,20 @@ try_lines_add(TryRuns *runs, JsonNode *finding)
         json_object_set_string_member(json_node_get_object(finding), "write",
                                       json_read_text(write, "name"));
     }
+}
+
+JsonNode *
+try_lines_parse(const char *text)
+{
+    JsonNode *finding = json_read_parse(text), *frame;
+
+    for (unsigned k = 0; k < 2; k++) {
+        JsonNode *stack =
+            json_read_member(finding, k ? "other_stack" : "stack");
+
+        for (unsigned i = 0; (frame = json_read_item(stack, i)); i++) {
+            mask_spare(json_read_text(frame, "path"));
+        }
+    }
+    return finding;
 }

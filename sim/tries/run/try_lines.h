@@ -7,5 +7,8 @@
 
 /* Adds "stack", and for a race "other_stack", "read" and "write". */
 void try_lines_add(TryRuns *runs, JsonNode *finding);
+/* Parses the @text of a finding like json_read_parse(). The paths of its stacks
+ * name files of the repository, so they are no longer masked. */
+JsonNode *try_lines_parse(const char *text);
 
 #endif
