@@ -62,23 +62,20 @@ ask 200 /login -d '{"user": "ann", "password": "hunter2"}'
 stop 1
 if grep -r -l 'hunter2\|only-for-this' log1 data1; then fail "a secret was written"; fi
 
-# All clients that do not read share one limit.
-serve 1
+# All clients that do not read share one limit. They must stay until it is reached,
+# however slow the machine is, and TCP would drop each of them after 2 s.
+serve 1 'listen.http = unix:http' 'config.gateway_idle_timeout = 1 h'
 await_leader
 printf '{"path": "big", "value": "%s"}' "$(head -c 100000 /dev/zero | tr '\0' x)" >large
 ask 200 /api/config/define --data-binary @large
-python3 - "$port" <<'END' || fail "no client was reset"
-import socket, sys, time
-streams = []
-while "too much is unread" not in open("log1").read() and len(streams) < 300:
-    streams.append(socket.socket())
-    streams[-1].setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
-    streams[-1].setsockopt(socket.IPPROTO_TCP, socket.TCP_MAXSEG, 536)  # small buffers in the kernel
-    streams[-1].connect(("127.0.0.1", int(sys.argv[1])))
-    streams[-1].sendall(b"GET /api/config/get?path=big&stale HTTP/1.1\r\nHost: localhost\r\n\r\n" * 15)
-    streams[-1].recv(1)
-    time.sleep(0.01)
-assert len(streams) < 300
+python3 - <<'END' || fail "no client was reset"
+import socket, time
+streams = [socket.socket(socket.AF_UNIX) for _ in range(40)]
+for stream in streams:
+    stream.connect("http")
+    # The answers stay below the 4 MiB after which the gateway closes a connection.
+    stream.sendall(b"GET /api/config/get?path=big&stale HTTP/1.1\r\nHost: localhost\r\n\r\n" * 18)
+assert any(time.sleep(0.05) or "too much is unread" in open("log1").read() for _ in range(2400))
 END
 ask 200 '/api/config/get?path=big'
 stop 1
