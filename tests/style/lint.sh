@@ -107,7 +107,9 @@ judge_hooks() {
     rm -r "$classes"
     judge_hook rb rubocop --cache false --only Lint,Security --format emacs
     judge_hook php php -l
-    judge_hook php phpcs --report=emacs --standard="$settings/phpcs.xml"
+    # Debian 13 has no phpcs.
+    ! command -v phpcs >/dev/null ||
+        judge_hook php phpcs --report=emacs --standard="$settings/phpcs.xml"
     judge_hook pl perl -Mwarnings=FATAL -c
 }
 
