@@ -114,7 +114,7 @@ include tests/local.mk
 $(addsuffix .o,$(HOST_FILES)): BANNED =
 
 # The rules that a machine can judge, and a first look at what this is for.
-.PHONY: check-style lint demo soak trained
+.PHONY: check-style format compile_commands.json lint demo soak trained
 trained:
 	@MAKE="$(MAKE)" $(SHELL) $(top_srcdir)/tests/bench/train.sh \
 	  "$(TRAIN_CFLAGS)"
@@ -122,6 +122,20 @@ mostlyclean-local:
 	-test -f training || { rm -f trained; find . -name '*.gcda' -delete; }
 check-style: all
 	@bash $(top_srcdir)/tests/style/check_style.sh $(top_srcdir) .
+FIND_C = find $(addprefix $(top_srcdir)/,proto nodes netmodel sim tests plots \
+	packaging docs) -name '*.[ch]' ! -name '*.pb-c.*'
+format:
+	@$(FIND_C) -exec clang-format -i {} +
+# A dry run as if all sources had changed, without the flags that only gcc knows.
+# With -B instead of -W, make would really empty the files of dependencies.
+CLEANFILES += compile_commands.json
+compile_commands.json: $(BUILT_SOURCES)
+	@$(MAKE) -n V=1 PRECOMPILED= MOVES_CFLAGS= LTO= $$($(FIND_C) | sed 's/^/-W/') \
+	  all-am $(check_PROGRAMS) $(EXTRA_PROGRAMS) | \
+	sed -n -e 's,`test -f [^`]*`,$(top_srcdir)/,; s/ -MT .* -c / -c /' \
+	  -e 's/ &&\\$$//; /pb-c\.c$$/d; / -c -o .*\.c$$/p' | \
+	jq -Rne --arg directory "$$PWD" \
+	  '[inputs | {$$directory, command: ., file: split(" ")[-1]}] | select(any)' >$@
 lint: $(BUILT_SOURCES) tests/nodes/declared/node/bank.pb-c.c \
 	tests/nodes/declared/node/notes.pb-c.c \
 	tests/nodes/json/sample.pb-c.c
