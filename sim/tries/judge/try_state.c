@@ -102,13 +102,6 @@ tally_add(GTree *tally, const char *text, int count)
     }
 }
 
-static bool
-is_number(GTreeNode *word, guint64 *number)
-{
-    return g_ascii_string_to_unsigned(g_tree_node_key(word), 10, 0, G_MAXUINT64,
-                                      number, NULL);
-}
-
 /* The first field of a row is its key. A gap shifts all later numbers, so one
  * that both runs have made may belong to different rows. */
 void
@@ -120,7 +113,7 @@ try_state_add_ids(GTree *ids, const TryDifference *one, bool whole)
                     pattern_matches("^. _?id=", pair[0].rows[0]);
     g_autoptr(GTree) words = try_state_tally();
     g_autoptr(GTree) all = try_state_tally();
-    guint64 number, gap = G_MAXUINT64;
+    guint64 gap = G_MAXUINT64;
 
     if (pair[0].gain != pair[1].gain ||
         (pair[0].gain <= 0 && !whole && !replaces) || one->with.messages) {
@@ -142,11 +135,11 @@ try_state_add_ids(GTree *ids, const TryDifference *one, bool whole)
     }
     TRY_STATE_EACH (at, words) {
         tally_add(ids, g_tree_node_key(at), 1);
-        gap = is_number(at, &number) ? MIN(gap, number) : gap;
+        gap = MIN(gap, g_ascii_strtoull(g_tree_node_key(at), NULL, 10) ?: gap);
     }
     TRY_STATE_EACH (at, all) {
         tally_add(ids, g_tree_node_key(at),
-                  is_number(at, &number) && number > gap);
+                  g_ascii_strtoull(g_tree_node_key(at), NULL, 10) > gap);
     }
 }
 
