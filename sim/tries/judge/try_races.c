@@ -394,7 +394,7 @@ is_guarded(const Race *self, const TryObservation *once,
 }
 
 /* Returns true if the only difference is further rows, in tables that a second
- * twin does not read. Such rows may be the history of a change that is right. */
+ * twin does not read. Such rows may be the history of a correct change. */
 static bool
 only_appends(const TryCase *self)
 {
