@@ -11,6 +11,8 @@
  * of its characters may be escaped as in URLs, JSON, HTML, CSV or C, or be
  * replaced as in traces. A part of it is hidden beside dots that show a cut. */
 void mask_add(const char *before, const char *secret, const char *after);
+/* Shows @text from now on, even if a part of it equals a secret. */
+void mask_spare(const char *text);
 /* Takes @text, and returns it with stars for secrets. The caller owns that. */
 char *mask_text(char *text);
 /* Returns how many bytes of @text to keep, at most @most. They do not end with
