@@ -37,7 +37,7 @@ CLEANFILES =
 EXTRA_DIST = LICENSE README.md ARCHITECTURE.md HACKING.md autogen.sh \
 	debian-packages .clang-format .clang-tidy .luacheckrc .gitattributes .ci/run .ci/skips \
 	.github/workflows/change.yml .github/workflows/nightly.yml \
-	.github/workflows/release.yml action.yml
+	.github/workflows/release.yml .github/workflows/site.yml action.yml
 
 # Node programs, the network and the simulator know no clock, no dice but the
 # seed's, and no order but a total one: the rest does not compile. HOST_FILES,

@@ -4,9 +4,17 @@
 # The whole folder, so that a new page or picture needs no line here.
 EXTRA_DIST += %D%
 
-# Headers and man pages point to these. The pages link to the .proto files.
-nobase_doc_DATA = $(wildcard $(addprefix $(srcdir)/,%D%/*.md \
-	%D%/*/*.md %D%/pictures/* proto/*.proto))
+install-data-local:
+	$(srcdir)/%D%/copy_manual.sh '$(DESTDIR)$(docdir)'
+uninstall-local:
+	$(srcdir)/%D%/copy_manual.sh | (cd '$(DESTDIR)$(docdir)' && xargs rm -f) || :
+
+mostlyclean-local: clean-site
+clean-site:
+	rm -rf site
+.PHONY: site clean-site
+site:
+	$(AM_V_GEN)$(srcdir)/%D%/site/build.sh site
 
 man_MANS = man/seedbed.1 man/seedbed-node.1 man/seedbed-kv.1 \
 	man/seedbed-call.1 man/seedbed-cluster.1 man/seedbed-pub.1 man/seedbed-sub.1 \

@@ -14,6 +14,7 @@ name=$(basename "$1" .md)
 # terminal cannot follow a link to the guide, so the text says where the page is.
 markdown=$(sed -E '
     1d
+    s/<a id="[^"]*"><.a>//
     s/^  ```[a-z]+$/&\n  IN-LIST-ITEM/
     s,\[([^]]*)\]\(\.\./([A-Za-z/-]+\.md)[^)]*\),"\1": `docs/\2` in the sources\, or `/usr/share/doc/seedbed/docs/\2` from the package seedbed-doc,g
     ' "$1")

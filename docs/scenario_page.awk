@@ -57,16 +57,33 @@ function text(s,    parts, part, words, count, out, i, j) {
     return out
 }
 
+# Prints a heading if a key begins a new topic. Returns the anchor of the key.
+function begin_key(key,    top) {
+    gsub(/\[\]/, "", key)
+    top = key
+    sub(/\..*/, "", top)
+    if (top != topic && top ~ /^(nodes|network|disk|clients|faults|expect|buggify|question)$/) {
+        print "\n### Keys of " (top == "buggify" ? "the search" : top)
+    }
+    topic = top
+    return "<a id=\"" key "\"></a>"
+}
+
 BEGIN {
     print "# seedbed-scenario(5)\n"
     print "<!-- Do not edit: `make update-reference` writes this page. -->"
 }
 
 /^\.(TH|nh|nr|ad)/ { next }
-/^\.SH / { print "\n## " plain(substr($0, 5)); indent = ""; gap = "\n"; next }
+/^\.SH / { section = plain(substr($0, 5)); print "\n## " section; indent = ""; gap = "\n"; next }
 /^\.PP$/ { indent = ""; gap = "\n"; next }
 /^\.TP$/ { indent = "  "; gap = ""; next }
-/^\.B "/ { print "\n- `" plain(substr($0, 5, length($0) - 5)) "`\\"; next }
+/^\.B "/ {
+    term = plain(substr($0, 5, length($0) - 5))
+    anchor = section == "KEYS" ? begin_key(term) : ""
+    print "\n- " anchor "`" term "`\\"
+    next
+}
 /^\.BR / { $0 = $2 $3 }
 /^\.EX$/ { print "\n" indent "```yaml"; example = 1; next }
 /^\.EE$/ { print indent "```"; example = 0; gap = "\n"; next }

@@ -73,7 +73,7 @@ install-data-hook:
 
 EXTRA_DIST += debian/changelog debian/control debian/copyright debian/rules \
 	debian/libseedbed-client0.install debian/libseedbed-dev.install \
-	debian/seedbed.install debian/seedbed-doc.docs debian/seedbed-doc.install \
+	debian/seedbed.install debian/seedbed-doc.install \
 	debian/seedbed.lintian-overrides debian/source/format
 
 EXTRA_DIST += %D%/README.md

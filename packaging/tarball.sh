@@ -87,20 +87,8 @@ for program in "${programs[@]}"; do
     relocate "$program"
 done
 
-# The pages keep their folders, because they link to each other.
-(
-    cd "$top"
-    find ./*.md LICENSE netmodel nodes packaging plots proto sim tests \
-        \( -name node_modules -o -name out \) -prune -o -type f \
-        \( -name '*.md' -o -name '*.svg' -o -name LICENSE -o -path 'tests/examples/shop/*' \) \
-        -exec cp --parents -t "$manual" {} +
-    # They also link to scenarios and sources.
-    (cd "$manual" && grep -roE --include='*.md' '\]\([^ ():#]+[)#]') |
-        sed -E 's,[^/]*:\]\((.*).$,\1,' | xargs realpath -ms --relative-to=. | sort -u |
-        while read -r file; do
-            [ -e "$manual/$file" ] || [ ! -e "$file" ] || cp -r --parents "$file" "$manual"
-        done
-)
+(cd "$top" && find tests/examples/shop \( -name node_modules -o -name out \) -prune -o \
+    -type f -exec cp --parents -t "$manual" {} +)
 tar -C "$work" -c --sort=name --owner=0 --group=0 --mode=u+w,go=rX "$name" |
     gzip -n >"$work/packed"
 mv "$work/packed" "$name.tar.gz"

@@ -149,7 +149,8 @@ installcheck-local: %D%/sim/carriers/test_cluster_process %D%/sim/carriers/bad_n
 	srcdir=$(srcdir) SEEDBED_NODE=$(DESTDIR)$(bindir)/seedbed-node \
 	  %D%/nodes/live/test_live_replay
 	cd $(DESTDIR)$(docdir) && ls docs/simulate/services.md docs/pictures/demo.svg \
-	  docs/reference/seedbed.1.md proto/experiments.proto
+	  docs/reference/seedbed.1.md proto/experiments.proto && \
+	  perl $(abs_srcdir)/%D%/docs/check_links.pl
 	rm -rf installed
 	cp -r $(DESTDIR)$(exampledir) installed
 	cd installed && flags=`PKG_CONFIG_PATH=$(DESTDIR)$(pkgconfigdir) \

@@ -1,8 +1,8 @@
 #!/usr/bin/perl
 # SPDX-License-Identifier: Apache-2.0
 #
-# Checks the relative links, anchors and pictures of all Markdown files below
-# the current folder. Prints one line for each mistake, `file:line: what`, and
+# Checks the relative links, anchors and pictures of all Markdown and HTML pages
+# below the current folder. Prints one line for each mistake, `file:line: what`, and
 # then exits with 1. Anchors are made from headings as GitHub makes them.
 use strict;
 use warnings;
@@ -28,6 +28,8 @@ sub anchors {
     my $text = read_page($page);
     my (%anchors, %count);
 
+    return {map { $_ => 1 } $text =~ /<[^<>]* id="([^"]+)"/g} if $page =~ /\.html$/;
+
     for my $heading ($text =~ /^#{1,6} +(.*?) *$/gm) {
         $heading =~ s/\[([^]]*)\]\([^)]*\)/$1/g;
         my $anchor = lc($heading) =~ s/[^\w -]//gr =~ tr/ /-/r;
@@ -46,21 +48,27 @@ sub mistake {
     my $file = $path eq '' ? $page : dirname($page) . "/$path";
 
     return 'no such file' if !-e $file;
-    return if !defined $anchor || $file !~ /\.md$/;
+    return if !defined $anchor || $file !~ /\.(md|html)$/;
     $anchors_of{$file} //= anchors($file);
     return $anchors_of{$file}{$anchor} ? () : 'no such heading';
 }
 
 sub check_page {
     my ($page) = @_;
-    my $text = read_page($page) =~ s/`[^`\n]*`//gr;
+    my $text = read_page($page);
+    my $links = qr/\b(?:src|href|action)="([^"]+)/;
 
-    while ($text =~ /\]\(([^)\s]+)|\b(?:src|href)="([^"]+)|^\[[^]\n]+\]: +(\S+)/gm) {
-        my $link = $1 // $2 // $3;
-        my $line = 1 + (substr($text, 0, $-[0]) =~ tr/\n//);
+    if ($page =~ /\.md$/) {
+        $text =~ s/`[^`\n]*`//g;
+        $links = qr/\]\(([^)\s]+)|$links|^\[[^]\n]+\]: +(\S+)/m;
+    }
+    while ($text =~ /$links/g) {
+        my ($link, $start) = ($+, pos $text);
 
         next if $link =~ /^[a-z]+:/;
         for my $what (mistake($page, $link)) {
+            my $line = 1 + (substr($text, 0, $start) =~ tr/\n//);
+
             print "$page:$line: found a link to $link, but $what\n";
             $mistakes++;
         }
@@ -76,11 +84,13 @@ sub is_generated {
         || -e "$folder/config.status" || -e "$folder/configure.ac");
 }
 
+# Only the site has an index. Other HTML files are results or templates.
+my $suffix = -e 'index.html' ? 'html' : 'md';
 my @pages;
 find({no_chdir => 1, wanted => sub {
     $File::Find::prune = 1 if -d && is_generated($_);
-    push @pages, s{^\./}{}r if -f && /\.md$/;
+    push @pages, s{^\./}{}r if -f && /\.$suffix$/;
 }}, '.');
-die "check_links.pl: found no Markdown file\n" if !@pages;
+die "check_links.pl: found no page\n" if !@pages;
 check_page($_) for sort @pages;
 exit($mistakes ? 1 : 0);

@@ -3,7 +3,7 @@
 #
 # Runs clang-tidy on all C files, shellcheck on all shell scripts, luacheck on
 # all Lua scripts, pyflakes on those in Python, and eslint and tsc on those in
-# JavaScript. The hooks in Python also get mypy.
+# JavaScript. The hooks in Python and the site also get mypy.
 # The hooks in other languages go to javac, rubocop, phpcs and perl.
 # Prints one line for each mistake, `file:line:column: what`,
 # and exits 1 if there was one.
@@ -66,7 +66,7 @@ judge_lua() {
 
 judge_python() {
     sources -name '*.py' | xargs -r pyflakes3 2>&1
-    sources -path 'sim/hooks/*.py' | xargs -r mypy --strict --no-error-summary \
+    sources \( -path 'sim/hooks/*.py' -o -path 'docs/*.py' \) | xargs -r mypy --strict --no-error-summary \
         --show-column-numbers --ignore-missing-imports --cache-dir /dev/null 2>&1
 }
 
