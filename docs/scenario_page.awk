@@ -85,6 +85,9 @@ BEGIN {
     next
 }
 /^\.BR / { $0 = $2 $3 }
+# A key that only refers to another one needs no example of its own.
+/^(With exec, a|A)s nodes\.[a-z_.]*$/ { refers = 1 }
+refers && /^\.EX$/, /^\.EE$/ { refers = 0; next }
 /^\.EX$/ { print "\n" indent "```yaml"; example = 1; next }
 /^\.EE$/ { print indent "```"; example = 0; gap = "\n"; next }
 /^\./ { print "scenario_page.awk: unknown request: " $0 >"/dev/stderr"; exit 1 }

@@ -133,7 +133,12 @@ def on_page_content(_: str, page: Any, **__: Any) -> str:
         name += ".md" * (name + ".md" in pages)
         return f'{match[1]}="{get_relative_url(url(name), page.url)}{match[3]}'
 
-    text = pages[page.file.src_uri]
+    def key(match: re.Match[str]) -> str:
+        target = f"{SPLIT[1]}#{match[1].replace('[]', '')}"
+        return f'<a href="/{target}">{match[0]}</a>' if target in moved else match[0]
+
+    # The name of a scenario's key becomes a link, unless it is in a link or a heading.
+    text = re.sub(r"<code>(\w+(?:\[\])?\.[^<]+)</code>(?![^<]*</[ah])", key, pages[page.file.src_uri])
     page.toc = get_toc([{"level": 2, "id": anchor, "name": html.escape(plain(words)), "children": []}
                         for level, anchor, words in HEADING.findall(text)[1:]
                         if level != "4" or page.file.src_uri in moved.values()])

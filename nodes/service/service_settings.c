@@ -111,7 +111,7 @@ service_settings_keys(ServiceSettings *settings, ConfigKey *keys)
         {"snapshot_threshold", CONFIG_COUNT, &raft->snapshot_threshold, 0,
          UINT64_C(1) << 40,
          "Number of entries after which a node takes the next snapshot. It "
-         "does so earlier if they are larger than the last snapshot, and than "
+         "does so earlier if the entries exceed both the last snapshot and "
          "half of its memory budget (4 to 64 MiB; without a budget, 64 MiB). "
          "0: no snapshots."},
         {"snapshot_spacing", CONFIG_SIZE, &raft->snapshot_spacing, 0,
@@ -143,15 +143,14 @@ service_settings_keys(ServiceSettings *settings, ConfigKey *keys)
          "new term (Raft thesis, section 9.6)."},
         {"check_quorum", CONFIG_SWITCH, &raft->check_quorum, 0, 0,
          "A leader that hears no majority steps down (Raft thesis, section "
-         "6.2), and followers that hear a leader do not vote (section "
-         "4.2.3). With reads=index or lease, they do not vote even if this is "
-         "off. A leader also gives way if it cannot commit, its disk hangs, or "
-         "it is slower than another might be, for ten of the longest election "
-         "timeouts."},
+         "6.2), and followers that hear a leader do not vote (section 4.2.3). "
+         "With reads=index or lease, they do not vote even if this is off. A "
+         "leader also gives way if it is stuck or slow for ten of the longest "
+         "election timeouts."},
         {"founders", CONFIG_COUNT, &raft->founders, 0, RAFT_MEMBERS_MAX,
-         "The cluster begins with the nodes 1 to this one, as soon as they all "
-         "run. The others wait until they are added. 0: with all nodes; "
-         "in the simulator, as soon as most of them run."},
+         "The cluster begins with the nodes 1 to this one, as soon as they "
+         "all run. The others wait until they are added. 0 means all nodes; a "
+         "simulated cluster then begins as soon as most of them run."},
         {"witnesses", CONFIG_NODES, &raft->witnesses, 0, 0,
          "These nodes vote, but get no data and never lead. They may be at "
          "most half of the voters. If a write is only on a leader and a "
@@ -162,13 +161,13 @@ service_settings_keys(ServiceSettings *settings, ConfigKey *keys)
          "How reads see every write that was acknowledged before. log: each "
          "read becomes an entry of the log. index: the leader asks a majority "
          "whether it still leads, and writes nothing (Raft thesis, section "
-         "6.4). lease: it asks nobody if a majority has answered a message "
-         "that it sent less than the shortest election_timeout ago, minus "
-         "lease_margin (section 6.4.1). This needs the same "
-         "election_timeout on all nodes. Set index on all nodes before a "
-         "running cluster changes from log to lease, or its election_timeout. "
-         "A client that needs to read its own write must wait for the answer "
-         "to the write first."},
+         "6.4). lease: the leader asks nobody while it has a lease (section "
+         "6.4.1). A lease begins when the leader sends a message that a "
+         "majority then answers. It lasts for the shortest election_timeout "
+         "minus lease_margin. This needs the same election_timeout on all "
+         "nodes. Set index on all nodes before a running cluster changes from "
+         "log to lease, or its election_timeout. A client that needs to read "
+         "its own write must wait for the answer to the write first."},
         {"lease_margin", CONFIG_DURATION, &raft->lease_margin, 0, hour,
          "How far the clocks of two nodes may drift apart during the shortest "
          "election_timeout. It shortens the leases of reads=lease."},

@@ -44,8 +44,8 @@ roster_settings_keys(RosterSettings *settings, ConfigKey *keys)
          "The most tasks that the node runs at a time."},
         {"run_tasks", CONFIG_SWITCH, &settings->run_tasks, 0, 0,
          "The node runs tasks. Live, this lets every peer run any command as "
-         "the node's user. So can every client, or with permit lines, every "
-         "client that has run. In a simulation the default is on."},
+         "the node's user. So can every client, unless permit lines restrict "
+         "the permission `run`. In a simulation the default is on."},
         {"policy", CONFIG_CHOICE, &settings->policy, 0, 0,
          "Which tasks may pass a queued task that has no room. first-fit: all "
          "that fit, until reserve_after. fcfs: none. easy: those that are not "

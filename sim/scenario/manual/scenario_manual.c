@@ -60,10 +60,10 @@ static const char *const selectors[][2] = {
     {"leader", "the node that leads at that moment, if there is one"},
     {"followers", "all nodes but the leader"},
     {"clients", "every client"},
-    {"rest", "the nodes that the other side, or the groups before, do not "
-             "name, but no client. A client that no side of a partition names "
-             "still reaches all nodes, unless it runs on one. To cut it off, "
-             "write [rest, clients]"},
+    {"rest", "all nodes that the fault has not named yet, but no client. A "
+             "client that no side of a partition names still reaches all "
+             "nodes, unless it runs on one. To cut it off, write [rest, "
+             "clients]"},
     {"n3", "node 3"},
     {"c4", "client 4; the numbers of clients follow those of the nodes"},
     {"storage", "every node or client of the group of this name"},
@@ -84,11 +84,11 @@ static const char *const selectors[][2] = {
 /* An example of each criterion, and its meaning. */
 static const char *const criteria[][2] = {
     {"availability >= 99%",
-     "share of the ended operations that succeeded. Time counts, too: if no "
-     "operation succeeded for 1 s or more although clients waited, the rest of "
-     "the time must have this share. The start of the cluster (startup_ns) is "
-     "left out, and so is the time before clients start and after they stop "
-     "or their scripts end."},
+     "share of the ended operations that succeeded. The same bound applies to "
+     "the share of time without an outage. An outage is 1 s or more in which "
+     "clients wait and no operation succeeds. The start of the cluster "
+     "(startup_ns) is left out, and so is the time before clients start and "
+     "after they stop or their scripts end."},
     {"error-rate <= 1%",
      "share of the ended operations that failed or got no answer, without the "
      "start of the cluster"},
@@ -97,8 +97,8 @@ static const char *const criteria[][2] = {
     {"steady-latency.p99 <= 200 ms",
      "time that operations waited for their answers, without the start of the "
      "cluster; also steady-latency.p50 and steady-latency.max. Operations "
-     "without an answer count with the time that they waited; not judged if "
-     "that makes the value a lower bound, and the bound has not passed."},
+     "without an answer count with the time that they waited; if the value is "
+     "then only a lower bound within the limit, it is not judged."},
     {"latency.p99 <= 200 ms",
      "latency of only the operations that succeeded, the start of the run "
      "included: a quantile such as p50 or "
@@ -107,18 +107,17 @@ static const char *const criteria[][2] = {
     {"outage <= 2 s",
      "longest time in which clients waited and no operation succeeded, the "
      "start of the run included; not judged if the run ends in an outage "
-     "(outage_open_ns) and the bound has not passed. steady-outage leaves the "
-     "start out, and needs an operation after it."},
+     "(outage_open_ns) that is still within the limit. steady-outage leaves "
+     "the start out, and needs an operation after it."},
     {"takeover-time <= 1 s",
-     "longest time from the loss of a leader to the election of the next one "
-     "that served clients, or that none asked; not judged if no node leads at "
-     "the end and the "
-     "bound has not passed"},
+     "longest time from the loss of a leader to the election of the next one, "
+     "unless that leader fails to serve the clients that ask it; not judged "
+     "if the run ends without a leader while still within the limit"},
     {"failover-time <= 1 s",
      "longest time from the loss of a leader to the first successful "
      "operation under the next one, the time-outs of clients included; not "
-     "judged if clients still wait at the end and the bound has not passed, "
-     "or if it passed only because they were idle"},
+     "judged if the run ends during such a wait while still within the limit, "
+     "or if only idle clients made it exceed the limit"},
     {"messages-per-operation <= 40",
      "messages sent for each operation that succeeded"},
     {"leaders-per-term <= 1",
