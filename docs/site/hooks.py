@@ -154,7 +154,10 @@ def on_post_page(text: str, page: Any, **_: Any) -> str:
 def on_post_build(config: Any) -> None:
     sections = []
     for name in searched:
-        pieces = HEADING.split(pages[name])[1:]
+        text = pages[name]
+        if name.endswith("glossary.md"):
+            text = re.sub(r"<tr>\n<td>(.*)</td>", r'<h4 id="glossary">\1</h4>', text)
+        pieces = HEADING.split(text)[1:]
         for level, anchor, words, text in zip(*(pieces[i::4] for i in range(4))):
             sections.append({"url": f"{url(name)}#{anchor}", "text": plain(re.sub(r"(?<!>)\n", " ", text)),
                              "title": title(name) + f" › {plain(words)}" * (level != "1")})
