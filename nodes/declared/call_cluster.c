@@ -595,7 +595,8 @@ const Declared call_cluster = {
          {"key_lifetime", CONFIG_DURATION, "10 min", SIM_S, 30 * 86400 * SIM_S,
           "How long the answer to a command with an Idempotency-Key is kept."},
          {"key_memory", CONFIG_SIZE, "64 MiB", 1024, UINT64_C(1) << 40,
-          "Memory for such answers of each tenant, or user without one. Beyond "
-          "it, commands with new keys fail with quota."}},
+          "Memory for the stored answers of each tenant, or of each user "
+          "without a tenant. Beyond it, commands with new keys fail with "
+          "quota."}},
     .tenants = true,
     .private_rows = true};

@@ -131,9 +131,9 @@ service_settings_keys(ServiceSettings *settings, ConfigKey *keys)
          "Size of a log file after which the next one begins."},
         {"scrub_interval", CONFIG_DURATION, &raft->scrub_interval, SIM_MS,
          24 * hour,
-         "Pause before each pass in which a node reads its files, and replaces "
-         "damaged ones. A pass reads at most 600 times in this time, usually "
-         "snapshot_chunk bytes."},
+         "Pause before each pass in which a node reads its files, and "
+         "replaces damaged ones. A pass makes at most 600 reads in each such "
+         "interval, usually of snapshot_chunk bytes."},
         {"sync_max_in_flight", CONFIG_COUNT, &raft->sync_max_in_flight, 1,
          RAFT_SYNCS_MAX,
          "Maximum number of syncs under way at the same time. What is written "

@@ -56,8 +56,8 @@ static const struct {
         "Lambda: a member sends each update lambda * ceil(log(n + 1)) times. n "
         "counts the members that it considers alive or suspect."),
     KEY(piggyback_max, COUNT, 1, SWIM_PIGGYBACK_MAX,
-        "The most updates that a message carries as gossip. One takes 6 to 14 "
-        "bytes, unless its numbers are large."),
+        "The most updates that a message carries as gossip. An update takes 6 "
+        "to 14 bytes, unless its numbers are large."),
     KEY(gossip_interval, DURATION, SIM_MS, HOUR,
         "While there are updates, they are also sent in messages of their own, "
         "at this interval."),
