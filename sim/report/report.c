@@ -406,17 +406,6 @@ put_refusals(GString *out, const ReportData *data)
     g_string_append(out, told != NULL ? "</dl></section>\n" : "");
 }
 
-/* Maelstrom's workloads have the same check, but a page of their own. */
-static const char *
-source_of(const ReportData *data, const CompanionCheck *check)
-{
-    return strcmp(check->name, "workload") == 0 &&
-                   g_regex_match_simple("(?m)^[^#\\n]*\\bmaelstrom\\b",
-                                        data->scenario ?: "", G_REGEX_RAW, 0)
-               ? "docs/test/maelstrom.md"
-               : check->source;
-}
-
 /* With @explain, adds what the check demands. */
 static void
 put_failure(GString *out, const ReportData *data, JsonNode *violation,
@@ -452,7 +441,7 @@ put_failure(GString *out, const ReportData *data, JsonNode *violation,
         g_string_append(out, "<p>What must hold: ");
         html_text(out, check->text);
         g_string_append(out, ". <span class=\"note\">(");
-        html_text(out, source_of(data, check));
+        html_text(out, check->source);
         g_string_append(out, ")</span></p>\n");
     }
     g_string_append(out, "<p class=\"note\"><code>");

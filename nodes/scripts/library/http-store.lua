@@ -15,7 +15,8 @@ local function setting(name) return settings[name] or error("config." .. name ..
 
 -- Raises an error with `outcome`, "failed" or "timeout". No text of a server can change the outcome.
 local function raise(outcome, name, why)
-  why = why:sub(1, 200):gsub("%s+", " "):gsub("failed:", "failed,"):gsub("timeout:", "timeout,")
+  why = (#why > 200 and why:sub(1, 200) .. "..." or why):gsub("%s+", " ")
+  why = why:gsub("failed:", "failed,"):gsub("timeout:", "timeout,")
   error(("%s: config.%s: %s"):format(outcome, name, why), 0)
 end
 

@@ -12,7 +12,6 @@ expect 0 "$seedbed" replay run
 expect 0 "$seedbed" check run/history.jsonl
 
 wrong 's/body\["echo"\]/"no"/' 'wrong echo' echo
-grep -q '(docs/test/maelstrom.md)' run/report.html || fail "the page cites another manual"
 wrong 's/^STORE = .*/print("hello", flush=True)/' 'only for messages.*: hello' echo
 
 mkdir tree
