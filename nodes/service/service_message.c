@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Everything goes through the packed bytes. protobuf-c needs two passes to pack
- * or unpack a message. The code here needs one, but knows only the usual types
- * of proto3 in their usual encoding. It leaves other messages to protobuf-c,
- * so the results are always the same. */
+/* protobuf-c needs two passes to pack or unpack a message. The code here needs
+ * one, but knows only the usual types of proto3 in their usual encoding. It
+ * leaves other messages to protobuf-c, so the results are always the same. */
 #include "nodes/service/service_message.h"
 
 #include <protobuf-c/protobuf-c.h>
@@ -346,14 +345,63 @@ service_message_pack(const void *message)
     return bytes;
 }
 
+/* Makes @value point to a copy of what it points to. */
+static void
+copy_value(const Field *field, void *value)
+{
+    ProtobufCBinaryData *binary = value;
+    void **pointer = value;
+
+    if (field->type == PROTOBUF_C_TYPE_MESSAGE) {
+        *pointer = *pointer != NULL ? service_message_copy(*pointer) : NULL;
+    } else if (field->type == PROTOBUF_C_TYPE_BYTES) {
+        binary->data = g_memdup2(binary->data, binary->len);
+    } else if (field->label == PROTOBUF_C_LABEL_NONE &&
+               is_default(field, value)) {
+        *pointer = (void *)field->default_value;
+    } else {
+        *pointer = g_strdup(*pointer ?: "");
+    }
+}
+
+static void *
+copy_packed(const ProtobufCMessage *message)
+{
+    Bytes *bytes = service_message_pack(message);
+    void *copy =
+        service_message_unpack(message->descriptor, slice_bytes(bytes));
+
+    bytes_unref(bytes);
+    return copy;
+}
+
 void *
 service_message_copy(const void *message)
 {
     const ProtobufCMessage *base = message;
-    Bytes *bytes = service_message_pack(message);
-    void *copy = service_message_unpack(base->descriptor, slice_bytes(bytes));
+    const Field *fields = base->descriptor->fields;
+    const Field *end = fields + base->descriptor->n_fields;
+    ProtobufCMessage *copy;
 
-    bytes_unref(bytes);
+    for (const Field *field = fields; field < end; field++) {
+        if (!is_usual(field) || base->n_unknown_fields > 0) {
+            return copy_packed(base);
+        }
+    }
+    copy = g_memdup2(message, base->descriptor->sizeof_message);
+    for (const Field *field = fields; field < end; field++) {
+        char *values = G_STRUCT_MEMBER_P(copy, field->offset);
+        size_t count = 1, size = types[field->type].size;
+
+        if (field->label == PROTOBUF_C_LABEL_REPEATED) {
+            count = G_STRUCT_MEMBER(size_t, copy, field->quantifier_offset);
+            values = g_memdup2(*(char **)(void *)values, count * size);
+            G_STRUCT_MEMBER(char *, copy, field->offset) = values;
+        }
+        while (types[field->type].wire == PACKED_BYTES && count-- > 0) {
+            copy_value(field, values + count * size);
+        }
+    }
     return copy;
 }
 

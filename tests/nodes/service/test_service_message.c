@@ -112,12 +112,15 @@ START_TEST(results_are_those_of_protobuf_c)
         ck_assert((ours == NULL) == (theirs == NULL));
         if (ours != NULL) {
             Bytes *bytes = service_message_pack(theirs);
+            void *copy = service_message_copy(theirs);
 
             ck_assert(packs_to(theirs, bytes));
             ck_assert(packs_to(ours, bytes));
-            bytes_unref(bytes);
             service_message_free(ours);
             service_message_free(theirs);
+            ck_assert(packs_to(copy, bytes));
+            service_message_free(copy);
+            bytes_unref(bytes);
             valid++;
         }
     }
