@@ -27,7 +27,7 @@ static void handle_message(Raft *raft, NodeId from, Slice bytes, Effects *fx);
 static void on_message(Raft *raft, const Input *input, Effects *fx);
 static void on_stream(Raft *raft, LinkId link, Slice bytes, Effects *fx);
 COLD static void on_link(Raft *raft, LinkId link, LinkState state, Effects *fx);
-COLD static void forget_accepted(RaftPeer *peer);
+COLD static void forget_accepted(RaftCaller *caller);
 static void on_timer(Raft *raft, TimerId id, Effects *fx);
 static void on_synced(Raft *raft, const Input *input, Effects *fx);
 COLD static void on_read(Raft *raft, const Input *input, Effects *fx);
@@ -391,12 +391,20 @@ on_message(Raft *raft, const Input *input, Effects *fx)
     }
 }
 
+/* Returns true if @link is this node's open stream to node @id. */
+static bool
+is_own_stream(const Raft *raft, NodeId id, LinkId link)
+{
+    return id <= raft->peer_count && link == raft->peers[id].stream &&
+           raft->peers[id].stream_state != RAFT_STREAM_CLOSED;
+}
+
 static void
 on_stream(Raft *raft, LinkId link, Slice bytes, Effects *fx)
 {
     NodeId id = link_peer(link);
     FrameStatus status;
-    RaftPeer *peer;
+    RaftCaller *caller;
     Slice message;
     Frame *frame;
     bool accepted;
@@ -404,27 +412,26 @@ on_stream(Raft *raft, LinkId link, Slice bytes, Effects *fx)
     if (!is_node(raft, id) || raft->phase != RAFT_ACTIVE) {
         return;
     }
-    peer = &raft->peers[id];
-    accepted = link == peer->accepted;
-    if (!accepted &&
-        (link != peer->stream || peer->stream_state == RAFT_STREAM_CLOSED)) {
+    caller = raft_caller(raft, id);
+    accepted = link == caller->accepted;
+    if (!accepted && !is_own_stream(raft, id, link)) {
         return; /* the stream was closed */
     }
-    frame = accepted ? &peer->accepted_frame : &peer->stream_frame;
+    frame = accepted ? &caller->accepted_frame : &raft->peers[id].stream_frame;
     frame_feed(frame, bytes);
     while ((status = frame_next(frame, &message)) == FRAME_READY) {
         frame_detach(&message);
         handle_message(raft, id, message, fx);
         if (raft->phase != RAFT_ACTIVE ||
-            (accepted ? peer->accepted != link
-                      : peer->stream_state == RAFT_STREAM_CLOSED)) {
+            (accepted ? caller->accepted != link
+                      : raft->peers[id].stream_state == RAFT_STREAM_CLOSED)) {
             return;
         }
     }
     if (status == FRAME_BAD) {
         raft_strange(raft, id, RAFT_STRANGE_STREAM, fx);
         if (accepted) {
-            forget_accepted(peer);
+            forget_accepted(caller);
             effects_close(fx, link);
         } else {
             raft_replication_link(raft, id, LINK_DOWN, fx);
@@ -436,7 +443,7 @@ static void
 on_link(Raft *raft, LinkId link, LinkState state, Effects *fx)
 {
     NodeId id = link_peer(link);
-    RaftPeer *peer;
+    RaftCaller *caller;
 
     if (!link_is_stream(link) || link_channel(link) != CHANNEL_RAFT) {
         return;
@@ -447,9 +454,8 @@ on_link(Raft *raft, LinkId link, LinkState state, Effects *fx)
         }
         return;
     }
-    peer = &raft->peers[id];
     if ((link & LINK_ACCEPTED) == 0) {
-        if (link == peer->stream && peer->stream_state != RAFT_STREAM_CLOSED) {
+        if (is_own_stream(raft, id, link)) {
             raft_replication_link(raft, id, state, fx);
         }
         return;
@@ -458,27 +464,28 @@ on_link(Raft *raft, LinkId link, LinkState state, Effects *fx)
         effects_close(fx, link); /* too early: the peer will try again */
         return;
     }
+    caller = raft_caller(raft, id);
     if (state == LINK_UP) {
-        if (peer->accepted != 0) {
-            effects_close(fx, peer->accepted);
-            forget_accepted(peer);
+        if (caller->accepted != 0) {
+            effects_close(fx, caller->accepted);
+            forget_accepted(caller);
         }
-        peer->accepted = link;
+        caller->accepted = link;
         return;
     }
     if (state == LINK_DOWN) {
         effects_close(fx, link);
     }
-    if (link == peer->accepted) {
-        forget_accepted(peer);
+    if (link == caller->accepted) {
+        forget_accepted(caller);
     }
 }
 
 static void
-forget_accepted(RaftPeer *peer)
+forget_accepted(RaftCaller *caller)
 {
-    peer->accepted = 0;
-    frame_clear(&peer->accepted_frame);
+    caller->accepted = 0;
+    frame_clear(&caller->accepted_frame);
 }
 
 static void
@@ -621,21 +628,45 @@ raft_settings_check(const RaftSettings *settings)
     return NULL;
 }
 
-static void
-add_peers(Raft *raft, unsigned node_count)
+void
+raft_make_peers(Raft *raft)
 {
-    g_assert(node_count <= RAFT_MEMBERS_MAX);
-    raft->peers = g_renew(RaftPeer, raft->peers, node_count + 1);
-    while (raft->node_count < node_count) {
-        NodeId id = ++raft->node_count;
+    if (raft->peer_count == raft->node_count) {
+        return;
+    }
+    raft->peers = g_renew(RaftPeer, raft->peers, raft->node_count + 1);
+    while (raft->peer_count < raft->node_count) {
+        NodeId id = ++raft->peer_count;
         RaftPeer *peer = memset(&raft->peers[id], 0, sizeof(RaftPeer));
 
-        peer->witness = node_set_has(&raft->settings.witnesses, id);
         frame_init(&peer->stream_frame, RAFT_WIRE_SMALL);
-        frame_init(&peer->accepted_frame, RAFT_FRAME_MAX);
         if (raft->role == RAFT_LEADER) {
             raft_replication_meet(raft, id);
         }
+    }
+}
+
+RaftCaller *
+raft_caller(Raft *raft, NodeId id)
+{
+    g_assert(is_node(raft, id));
+    if (RARE(raft->callers[id] == NULL)) {
+        raft->callers[id] = g_new0(RaftCaller, 1);
+        frame_init(&raft->callers[id]->accepted_frame, RAFT_FRAME_MAX);
+    }
+    return raft->callers[id];
+}
+
+static void
+add_nodes(Raft *raft, unsigned node_count)
+{
+    g_assert(node_count <= RAFT_MEMBERS_MAX);
+    raft->callers = g_renew(RaftCaller *, raft->callers, node_count + 1);
+    while (raft->node_count < node_count) {
+        raft->callers[++raft->node_count] = NULL;
+    }
+    if (raft->peer_count > 0) {
+        raft_make_peers(raft);
     }
 }
 
@@ -644,9 +675,11 @@ raft_set_host(Raft *raft, const NodePeers *host)
 {
     raft->host = host;
     if (host != NULL) {
-        add_peers(raft, MAX(host->node_count, raft->node_count));
+        add_nodes(raft, MAX(host->node_count, raft->node_count));
         for (NodeId id = 1; id <= host->node_count; id++) {
-            raft->peers[id].witness |= host->nodes[id].witness;
+            if (host->nodes[id].witness) {
+                node_set_add(&raft->witnesses, id);
+            }
         }
     }
 }
@@ -675,8 +708,8 @@ raft_new(NodeId self, unsigned node_count, const RaftSettings *settings,
     raft->machine = raft->witness ? &raft_witness_machine : machine;
     raft->machine_self = machine_self;
     raft->early = g_new0(RaftMessage, RAFT_EARLY_MAX);
-    raft->peers = g_new0(RaftPeer, 1);
-    add_peers(raft, node_count);
+    raft->witnesses = settings->witnesses;
+    add_nodes(raft, node_count);
     raft_log_init(&raft->log, settings->segment_size);
     raft_members_init(raft, settings->founders - 1 < node_count
                                 ? (unsigned)settings->founders
@@ -692,10 +725,15 @@ raft_free(Raft *raft)
     raft_snapshot_free(raft);
     raft_install_free(raft);
     XXH3_freeState(raft->scrub.hash);
-    for (unsigned i = 1; i <= raft->node_count; i++) {
+    for (unsigned i = 1; i <= raft->peer_count; i++) {
         g_free(raft->peers[i].inflight);
         frame_clear(&raft->peers[i].stream_frame);
-        frame_clear(&raft->peers[i].accepted_frame);
+    }
+    for (unsigned i = 1; i <= raft->node_count; i++) {
+        if (raft->callers[i] != NULL) {
+            frame_clear(&raft->callers[i]->accepted_frame);
+            g_free(raft->callers[i]);
+        }
     }
     raft_replication_drop_early(raft);
     raft_read_free(raft->reads);
@@ -703,5 +741,6 @@ raft_free(Raft *raft)
     raft_members_free(raft);
     g_free(raft->early);
     g_free(raft->peers);
+    g_free(raft->callers);
     g_free(raft);
 }

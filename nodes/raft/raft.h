@@ -237,8 +237,8 @@ typedef struct RaftBacklog {
     bool builds;
 } RaftBacklog;
 
+/* What a candidate or leader keeps about each node. */
 typedef struct RaftPeer {
-    bool witness;
     /* As candidate. */
     unsigned granted; /* how many votes it has given: 0 or 1 */
     /* As leader. */
@@ -289,13 +289,16 @@ typedef struct RaftPeer {
     /* A new member catches up in rounds. */
     uint64_t round_end; /* the index that ends this round; 0: none began */
     SimTime round_began;
-    /* Its bytes on this node's stream, and its own stream to this node. */
-    Frame stream_frame;
-    LinkId accepted; /* 0: none */
+    Frame stream_frame; /* its bytes on this node's stream */
+} RaftPeer;
+
+/* What a node keeps about one that sends it requests. */
+typedef struct RaftCaller {
+    LinkId accepted; /* its stream to this node; 0: none */
     Frame accepted_frame;
     /* Answers that wait for a SYNC. */
     RaftAnswer vote_answer, append_answer;
-} RaftPeer;
+} RaftCaller;
 
 /* A SYNC under way, and what will be durable when it is done. */
 typedef struct RaftSync {
@@ -423,7 +426,13 @@ typedef struct Raft {
      * bodies are kept. A place is empty if the body has no owner. */
     RaftMessage *early;
     unsigned early_count;
-    RaftPeer *peers; /* by NodeId; element 0 is unused */
+    /* By NodeId; element 0 is unused. Most nodes of a large cluster never stand
+     * for election, and hear only leaders. So peer_count is 0 until
+     * raft_make_peers(), and a caller is NULL until raft_caller(). */
+    RaftPeer *peers;
+    unsigned peer_count;
+    RaftCaller **callers;
+    NodeSet witnesses;
 
     RaftReads *reads;
     RaftSnapshot snapshot;
@@ -453,6 +462,17 @@ void raft_settings_init(RaftSettings *settings);
 /* Returns NULL if the settings fit together, or else one line that says what is
  * wrong. */
 const char *raft_settings_check(const RaftSettings *settings);
+
+/* Gives Raft.peers an element for each node. */
+void raft_make_peers(Raft *raft);
+/* Returns the state for requests from node @id, which @raft owns. */
+RaftCaller *raft_caller(Raft *raft, NodeId id);
+
+static inline bool
+raft_is_witness(const Raft *raft, NodeId id)
+{
+    return node_set_has(&raft->witnesses, id);
+}
 
 /* Returns a node of a cluster with the nodes 1 to @node_count. @machine and
  * @machine_self must outlive it. The caller frees it. */

@@ -315,6 +315,7 @@ campaign(Raft *raft, bool pre_vote, Effects *fx)
     } else if (raft->role == RAFT_PRE_CANDIDATE && pre_vote) {
         SOMETIMES(fx, RAFT_PRE_VOTE_FAILED);
     }
+    raft_make_peers(raft);
     for (unsigned i = 1; i <= raft->node_count; i++) {
         raft->peers[i].granted = 0;
     }

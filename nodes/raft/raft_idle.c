@@ -80,7 +80,7 @@ raft_idle_flush(Raft *raft, Effects *fx)
     bool watched = raft->watches_leader;
 
     raft->watches_leader = raft->role == RAFT_FOLLOWER && raft->leader != 0 &&
-                           raft->peers[raft->leader].accepted != 0;
+                           raft_caller(raft, raft->leader)->accepted != 0;
     if (watched && !raft->watches_leader) {
         raft_election_wait(raft);
         effects_timer(fx, RAFT_TIMER_ELECTION,

@@ -34,11 +34,12 @@ inspect_peers(const Raft *raft, NodeInspector *out)
 
     for (unsigned i = 0; i < raft->configuration->count; i++) {
         NodeId id = raft->configuration->members[i].id;
-        const RaftPeer *peer = &raft->peers[id];
+        const RaftPeer *peer;
 
-        if (id == raft->self || id > raft->node_count) {
+        if (id == raft->self || id > raft->peer_count) {
             continue;
         }
+        peer = &raft->peers[id];
         if (raft->role == RAFT_LEADER) {
             inspect_row(out, "follower", id,
                         "match %" PRIu64 ", next %" PRIu64 ", %s",

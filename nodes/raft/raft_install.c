@@ -40,7 +40,7 @@ raft_install_begin(Raft *raft, NodeId id, Effects *fx)
     g_assert(raft->role == RAFT_LEADER);
     g_assert(raft->snapshot.index + 1 >= raft->log.first_index);
     SOMETIMES(fx, RAFT_SNAPSHOT_SENT);
-    if (raft->peers[id].witness) { /* it is repeated like any probe */
+    if (raft_is_witness(raft, id)) { /* it is repeated like any probe */
         raft_replication_probe(raft, id, peer->match_index);
         peer->probe_sent = true;
         raft_witness_install(raft, id, fx);
@@ -130,7 +130,7 @@ raft_install_reply(Raft *raft, NodeId from, const RaftMessage *m, Effects *fx)
         return;
     }
     peer->heard_at = raft->now;
-    if (raft->peers[from].witness && m->snapshot_reply.done &&
+    if (raft_is_witness(raft, from) && m->snapshot_reply.done &&
         m->snapshot_reply.last_index > peer->match_index &&
         m->snapshot_reply.last_index <= raft->log.last_index) {
         raft_replication_probe(raft, from, m->snapshot_reply.last_index);
@@ -165,7 +165,7 @@ raft_install_reply(Raft *raft, NodeId from, const RaftMessage *m, Effects *fx)
 bool
 raft_install_read(Raft *raft, const Input *input, Effects *fx)
 {
-    for (unsigned i = 1; i <= raft->node_count; i++) {
+    for (unsigned i = 1; i <= raft->peer_count; i++) {
         RaftPeer *peer = &raft->peers[i];
 
         if (peer->install_read != input->read.token) {
@@ -193,7 +193,7 @@ raft_install_read(Raft *raft, const Input *input, Effects *fx)
 bool
 raft_install_active(const Raft *raft)
 {
-    for (unsigned i = 1; i <= raft->node_count; i++) {
+    for (unsigned i = 1; i <= raft->peer_count; i++) {
         const RaftPeer *peer = &raft->peers[i];
 
         if (peer->install_index != 0 &&
@@ -300,12 +300,12 @@ void
 raft_install_send_reply(Raft *raft, NodeId to, const RaftMessage *m,
                         Token after, Effects *fx)
 {
-    RaftPeer *peer = &raft->peers[to];
+    LinkId accepted = raft_caller(raft, to)->accepted;
     uint8_t *out;
     size_t size;
     Slice part;
 
-    if (peer->accepted == 0) {
+    if (accepted == 0) {
         raft_send(raft, to, m, after, fx);
         return;
     }
@@ -313,7 +313,7 @@ raft_install_send_reply(Raft *raft, NodeId to, const RaftMessage *m,
     size = raft_wire_encode_small(m, out + FRAME_HEADER);
     frame_header(out, size);
     part = slice_of(out, FRAME_HEADER + size);
-    effects_send(fx, peer->accepted, CHANNEL_RAFT, &part, 1)->after = after;
+    effects_send(fx, accepted, CHANNEL_RAFT, &part, 1)->after = after;
 }
 
 /* Answers that this node has the snapshot up to @index, or all entries up to

@@ -77,7 +77,9 @@ raft_invariants_assert(const Raft *raft)
     if (raft->role == RAFT_CANDIDATE || raft->role == RAFT_LEADER) {
         g_assert(raft->vote == raft->self && !raft->witness);
     }
-    for (NodeId id = 1; id <= raft->node_count; id++) {
+    g_assert(raft->peer_count == raft->node_count ||
+             (raft->peer_count == 0 && raft->role == RAFT_FOLLOWER));
+    for (NodeId id = 1; id <= raft->peer_count; id++) {
         assert_peer(raft, id);
     }
 }

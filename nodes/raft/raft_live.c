@@ -80,7 +80,7 @@ raft_live_may_elect(Raft *raft, NodeId candidate, uint64_t index, uint64_t term)
 
         /* A witness never asks for votes. */
         if (raft_part_votes((int)members->members[i].part) &&
-            id != raft->self && !raft->peers[id].witness &&
+            id != raft->self && !raft_is_witness(raft, id) &&
             !node_set_has(&live->candidates, id)) {
             return false;
         }

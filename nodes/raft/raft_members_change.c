@@ -83,6 +83,7 @@ raft_members_flush(Raft *raft, Effects *fx)
 void
 raft_members_seize(Raft *raft, Effects *fx)
 {
+    raft_make_peers(raft);
     raft_election_follow(raft, raft->term + 1, 0, fx);
     propose(raft, &(RaftMember){raft->self, RAFT_VOTES}, 1, fx);
 }

@@ -375,7 +375,7 @@ raft_replication_open(Raft *raft, NodeId to, Effects *fx)
 static uint64_t
 last_for(const Raft *raft, NodeId id)
 {
-    return RARE(raft->peers[id].witness) && !BUG(RAFT_WITNESS_AHEAD)
+    return RARE(raft_is_witness(raft, id)) && !BUG(RAFT_WITNESS_AHEAD)
                ? raft_witness_last(raft)
                : raft->log.last_index;
 }
@@ -387,7 +387,7 @@ size_for(const Raft *raft, NodeId id, uint64_t index)
     RaftEntry entry = *raft_log_at(&raft->log, index);
     uint64_t word;
 
-    if (RARE(raft->peers[id].witness)) {
+    if (RARE(raft_is_witness(raft, id))) {
         entry = raft_witness_entry(&entry, &word);
     }
     return raft_wire_entry_size(&entry);
@@ -493,7 +493,8 @@ send_entries(Raft *raft, NodeId id, Effects *fx)
     count = RAFT_BUGGIFY(raft, SMALL_BATCH, fx)
                 ? 1
                 : batch(raft, id, peer->next_index, room);
-    message = pack(raft, peer->next_index - 1, count, peer->witness)->message;
+    message = pack(raft, peer->next_index - 1, count, raft_is_witness(raft, id))
+                  ->message;
     if (stream) {
         raft_replication_stream(raft, id, message, fx);
         peer->stream_index = peer->next_index + count - 1;

@@ -500,7 +500,7 @@ finish(Raft *raft, Effects *fx)
         }
         raft->snapshot = (RaftSnapshot){saving->index, saving->term,
                                         saving->size, saving->checksum, false};
-        for (NodeId id = 1; old.damaged && id <= raft->node_count; id++) {
+        for (NodeId id = 1; old.damaged && id <= raft->peer_count; id++) {
             if (raft->peers[id].install_index != 0 &&
                 raft->peers[id].mode == RAFT_SNAPSHOT) {
                 raft_install_offer(raft, id, fx);

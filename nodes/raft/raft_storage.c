@@ -22,15 +22,15 @@ static bool read_slot(Slice bytes, uint64_t words[4]);
 RaftMessage *
 raft_storage_answer(Raft *raft, NodeId to, RaftMessageKind kind, uint64_t index)
 {
-    RaftPeer *peer = &raft->peers[to];
+    RaftCaller *caller = raft_caller(raft, to);
     RaftAnswer *answer;
 
     g_assert(index <= raft->log.last_index);
     if (kind == RAFT_VOTE_REPLY) {
-        answer = &peer->vote_answer;
+        answer = &caller->vote_answer;
         node_set_add(&raft->vote_answers, to);
     } else {
-        answer = &peer->append_answer;
+        answer = &caller->append_answer;
         node_set_add(&raft->append_answers, to);
     }
     answer->index = index;
@@ -255,14 +255,15 @@ static void
 send_answers(Raft *raft, Effects *fx)
 {
     for (NodeId id = 0; (id = node_set_next(&raft->vote_answers, id)) != 0;) {
-        g_assert(raft->peers[id].vote_answer.message.kind == RAFT_VOTE_REPLY);
-        if (send_answer(raft, id, &raft->peers[id].vote_answer,
+        g_assert(raft->callers[id]->vote_answer.message.kind ==
+                 RAFT_VOTE_REPLY);
+        if (send_answer(raft, id, &raft->callers[id]->vote_answer,
                         BUG(RAFT_VOTE_NOT_DURABLE), fx)) {
             node_set_remove(&raft->vote_answers, id);
         }
     }
     for (NodeId id = 0; (id = node_set_next(&raft->append_answers, id)) != 0;) {
-        if (send_answer(raft, id, &raft->peers[id].append_answer,
+        if (send_answer(raft, id, &raft->callers[id]->append_answer,
                         BUG(RAFT_ACK_BEFORE_SYNC), fx)) {
             node_set_remove(&raft->append_answers, id);
         }

@@ -22,7 +22,7 @@ raft_transfer_begin(Raft *raft, NodeId to)
     if ((MAX(raft_members_part(raft, to), 0) & RAFT_VOTES) == 0) {
         return "no voter has this number";
     }
-    if (raft->peers[to].witness) {
+    if (raft_is_witness(raft, to)) {
         return "a witness cannot lead";
     }
     raft->transfer_to = to;
@@ -77,7 +77,7 @@ best(const Raft *raft)
     for (unsigned i = 0; i < members->count; i++) {
         NodeId id = members->members[i].id;
 
-        if (id != raft->self && !raft->peers[id].witness &&
+        if (id != raft->self && !raft_is_witness(raft, id) &&
             (members->members[i].part & RAFT_VOTES) != 0 &&
             raft->now <= raft_idle_heard_at(raft, id) +
                              raft->settings.election_timeout.low &&

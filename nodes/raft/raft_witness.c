@@ -10,7 +10,7 @@ raft_witness_allows(const Raft *raft, const RaftMember *members, unsigned count)
 
     for (unsigned i = 0; i < count; i++) {
         if (members[i].part != 0 && (members[i].part & RAFT_LEAVES) == 0) {
-            more += raft->peers[members[i].id].witness ? -1 : 1;
+            more += raft_is_witness(raft, members[i].id) ? -1 : 1;
         }
     }
     return more >= 0;
@@ -38,7 +38,7 @@ raft_witness_last(const Raft *raft)
         RaftMember member = raft->configuration->members[i];
 
         if (raft_part_votes((int)member.part) &&
-            !raft->peers[member.id].witness) {
+            !raft_is_witness(raft, member.id)) {
             last = MAX(last, raft->peers[member.id].match_index);
         }
     }

@@ -104,7 +104,7 @@ agreed_time(const ServiceGroup *group, const Raft *raft)
             heard && is_behind(clock, group->time) &&
             (own || raft->peers[id].match_index >= raft->applied_index);
 
-        if (heard && ((clock == 0 && !raft->peers[id].witness) ||
+        if (heard && ((clock == 0 && !raft_is_witness(raft, id)) ||
                       (all_decide && !is_behind(clock, group->time)))) {
             return SIM_NEVER;
         }

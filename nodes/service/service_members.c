@@ -186,7 +186,7 @@ list(const Raft *raft)
         NodeId id = members->members[i].id;
         uint64_t part = members->members[i].part;
         uint64_t behind = raft->log.last_index - raft->peers[id].match_index;
-        bool witness = raft->peers[id].witness;
+        bool witness = raft_is_witness(raft, id);
 
         end = packed_put_length(end, 1,
                                 packed_u64_size(id) + packed_u64_size(part) +
