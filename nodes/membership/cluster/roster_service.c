@@ -136,6 +136,17 @@ announce(const Roster *roster, ServiceLead *lead, RosterRules *rules)
     }
 }
 
+/* SWIM learns of a new worker soon after Raft. All members apply each entry, so
+ * the leader waits to log both at once. */
+static bool
+awaits_swim(const RosterMember *member, const ServiceLead *lead)
+{
+    const RosterContext *context = lead->context;
+
+    return member->offer->worker && member->swim == PROBE_VIEW_UNKNOWN &&
+           lead->steady < member->heard + context->settings.swim.probe_period;
+}
+
 /* Gives a member its role in Raft, and logs what the leader sees of it. */
 static void
 keep(const RosterMember *member, ServiceLead *lead)
@@ -156,8 +167,8 @@ keep(const RosterMember *member, ServiceLead *lead)
                        !BUG(TASK_NEVER_STARTED)) ||
                       (request.raft == SERVICE_VOTER &&
                        !service_lead_hears(lead, member->node));
-    if (request.raft != member->raft || request.unheard != member->unheard ||
-        request.swim != member->swim) {
+    if (request.unheard != member->unheard || request.swim != member->swim ||
+        (request.raft != member->raft && !awaits_swim(member, lead))) {
         propose(lead, request);
     }
     service_lead_member(lead, member->node,
