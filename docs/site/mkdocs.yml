@@ -10,5 +10,4 @@ extra: {generator: false}
 theme:
   name: material
   font: false
-  features: [navigation.sections]
   palette: {primary: teal, accent: teal}

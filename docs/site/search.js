@@ -8,7 +8,8 @@
     const results = document.getElementById("results");
     // The manual's words for those that a reader may type.
     const same = new Map(Object.entries({mac: "macos", wsl2: "wsl", license: "licence", changelog: "upgrading",
-        skew: "drift", directory: "folder", reproduce: "replay", minimize: "shrink", postgres: "postgresql"}));
+        skew: "drift", directory: "folder", reproduce: "replay", minimize: "shrink", postgres: "postgresql",
+        linearisable: "linearizable"}));
     const words = text => (text.toLowerCase().replace(/exit code/g, "exit status").replace(/time-out/g, "timeout")
         .match(/[a-z0-9_]+/g) || []).map(word => same.get(word) || word);
     const stems = text => words(text).map(word => lunr.stemmer(new lunr.Token(word)).toString());
@@ -25,9 +26,10 @@
         this.field("text");
         sections.forEach(({title, text}, id) => this.add({id, title: stems(title), text: stems(text)}));
     });
-    const found = index.query(all => all.term(wanted, {usePipeline: false})).map(({ref, score, matchData}) => {
+    const hits = wanted.length > 0 ? index.query(all => all.term(wanted, {usePipeline: false})) : [];
+    const found = hits.map(({ref, score, matchData}) => {
         const section = sections[ref], share = Object.keys(matchData.metadata).length / wanted.length;
-        const named = section.title.endsWith(" › " + query.trim());
+        const named = section.title.split(" › ").pop().split(/[ ,]/).includes(query.trim());
         const weight = /reference\/.*\//.test(section.url) ? 0.75 : section.url.includes("reference/") ? 0.5 : 1;
 
         // An entry with the query's name comes first. Then come guides, verbs and keys, and other man pages.
