@@ -52,9 +52,10 @@ results_add_criteria(Results *results, const ResultsRow *row, GError **error)
     g_auto(GStrv) lines = g_strsplit(row->omitted, "\n", -1);
 
     for (char **line = lines; *line != NULL; line++) {
-        /* A service's last line may differ in each seed. */
+        /* A service's last line, and its time, may differ in each seed. */
         g_auto(GStrv) parts = g_regex_split_simple(
-            "(?:; its last line| and printed): .*?(?=\\)(?:, \\S+ \\(|$)|$)",
+            "(?:; its last line| and printed): .*?(?=\\)(?:, \\S+ \\(|$)|$)"
+            "|(?<=every start) since [0-9.]+ s",
             *line, G_REGEX_RAW, 0);
         g_autofree char *text = g_strjoinv("", parts);
 

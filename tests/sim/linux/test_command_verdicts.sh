@@ -45,6 +45,10 @@ node 2 'echo run; exit 3' --set 'nodes.restart=2 s'
 printed_times 3 run
 says 'restarts    3,'
 says '^  node 1 has failed at every start since 0\..*status 3; its last line: run$'
+echo '{duration: 9 s, nodes: {count: 1, command: "mkdir once || exit 3; sleep 99", restart: 1 s},
+  faults: {timed: [{at: 1..2 s, kind: kill, nodes: n1, for: 1 s}]}}' >fails.yaml
+expect 2 "$seedbed" sweep fails.yaml --seeds 1..3 --jobs 1 --no-out
+[ "$(grep -c 'failed to start' stdout)" = 1 ] || fail "$(cat stdout)"
 
 # Any process counts, whatever follows an exit. Other signals are ordinary.
 node 1 'sh -c "kill -SEGV \$\$"; sleep 100' --set nodes.restart=never
