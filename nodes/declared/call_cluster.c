@@ -587,8 +587,8 @@ const Declared call_cluster = {
                &answers},
     .settings =
         {{"events_kept", CONFIG_SIZE, "4 MiB", 1024, UINT64_C(1) << 32,
-          "Memory for the newest events. A watcher that falls further "
-          "behind gets the error expired."},
+          "Memory for the newest events. A watcher that falls further behind "
+          "gets the error `expired`."},
          {"memory", CONFIG_SIZE, "0 B", 0, UINT64_C(1) << 50,
           "The memory budget for the tables and calls of a node; 0 is none. "
           "Commands that would exceed it fail with no_memory."},
@@ -596,7 +596,7 @@ const Declared call_cluster = {
           "How long the answer to a command with an Idempotency-Key is kept."},
          {"key_memory", CONFIG_SIZE, "64 MiB", 1024, UINT64_C(1) << 40,
           "Memory for the stored answers of each tenant, or of each user "
-          "without a tenant. Beyond it, commands with new keys fail with "
-          "quota."}},
+          "without a tenant. When it is full, commands with new keys fail "
+          "with `quota`."}},
     .tenants = true,
     .private_rows = true};

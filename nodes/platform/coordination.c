@@ -522,7 +522,9 @@ const Declared coordination_service = {
     .settings = {{"agent_lease", CONFIG_DURATION, "3 s", SIM_MS, PLATFORM_YEAR,
                   "An agent is dead after this long without a heartbeat."},
                  {"session_time", CONFIG_DURATION, "300 s", SIM_MS,
-                  PLATFORM_YEAR, "A group fails if it takes longer."},
+                  PLATFORM_YEAR,
+                  "A group of agents fails if it takes longer "
+                  "than this."},
                  {"sessions_max", CONFIG_COUNT, "100", 1, 100000,
                   "The most groups that work at one time."},
                  {"retention", CONFIG_DURATION, "60 s", SIM_MS, PLATFORM_YEAR,

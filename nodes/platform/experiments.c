@@ -515,18 +515,23 @@ const Declared experiments_service = {
     DECLARED("experiments", experiments__),
     .tables = {&experiments, &deployments, &reports, &statistics},
     .settings = {{"delay", CONFIG_DURATION, "2 s", SIM_MS, PLATFORM_YEAR,
-                  "How long an experiment is pending, and analyzing."},
+                  "Time that an experiment spends in each of the states "
+                  "`pending` and `analyzing`."},
                  {"deploy_timeout", CONFIG_DURATION, "5 min", SIM_MS,
                   PLATFORM_YEAR,
-                  "An experiment fails if it is initializing for longer."},
+                  "An experiment fails after this long in the state "
+                  "`initializing`."},
                  {"active_max", CONFIG_COUNT, "100", 1, 10000,
-                  "Further experiments stay pending until one ends."},
+                  "Maximum number of active experiments; further ones stay "
+                  "pending."},
                  {"tenant_experiments", CONFIG_COUNT, "10", 0, 10000,
-                  "Experiments of one tenant that have not ended."},
+                  "Maximum number of unfinished experiments per tenant."},
                  {"tenant_pipelines", CONFIG_COUNT, "50", 0, 20000,
-                  "Their pipelines; an experiment has two."},
+                  "Maximum number of pipelines per tenant; an experiment has "
+                  "two."},
                  {"tenant_collectors", CONFIG_COUNT, "100", 0, 1000000,
-                  "Their collectors; an experiment has two on each node."}},
+                  "Maximum number of collectors per tenant; an experiment has "
+                  "two on each node."}},
     .invariant = deployments_are_active,
     .tenants = true,
     .private_rows = true};

@@ -189,6 +189,6 @@ names_have_processes(Call *call)
 const Declared registry_service = {
     DECLARED("registry", registry__), .tables = {&names, &processes},
     .settings = {{"lease", CONFIG_DURATION, "60 s", SIM_MS, PLATFORM_YEAR,
-                  "A process that names no lease loses its names if it does "
-                  "not renew them for this long."}},
+                  "Default lease: a process loses its registered names after "
+                  "this long without renewal."}},
     .invariant = names_have_processes};

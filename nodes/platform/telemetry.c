@@ -239,4 +239,5 @@ const Declared telemetry_service = {
                   10 * PLATFORM_YEAR,
                   "A series is removed if it gets no sample for this long."},
                  {"series_max", CONFIG_COUNT, "2000", 1, 100000,
-                  "Samples for further series are dropped."}}};
+                  "Maximum number of series; samples for further ones are "
+                  "dropped."}}};

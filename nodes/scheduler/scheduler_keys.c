@@ -22,7 +22,8 @@ scheduler_keys(TaskRules *rules, ConfigKey *keys)
         {"task_lease", CONFIG_DURATION, &rules->lease, TASK_LEASE_MIN,
          TASK_DURATION_MAX,
          "An attempt ends if its lease is not renewed for this time. The "
-         "executor renews it after a third. A task may have its own value."},
+         "executor renews the lease after a third of this time. A task may "
+         "have its own value."},
         {"retry_backoff", CONFIG_DURATION, &rules->backoff, SIM_MS,
          TASK_BACKOFF_MAX,
          "The wait before the first retry. It doubles with each further one, "
@@ -35,12 +36,13 @@ scheduler_keys(TaskRules *rules, ConfigKey *keys)
          "ageing off."},
         {"reserve_after", CONFIG_DURATION, &rules->reserve_after, 0,
          TASK_DURATION_MAX,
-         "If a task at the front of the queue has waited this long for room, "
-         "one node is kept free for it. Until then, later tasks may pass it."},
+         "If a task at the front of the queue has waited this long for "
+         "resources, one node is reserved for it. Until then, later tasks may "
+         "overtake it."},
         {"missed_after", CONFIG_DURATION, &rules->missed_after, 10 * SIM_MS,
          TASK_DURATION_MAX,
-         "A time of a cron counts as missed if its task cannot be made within "
-         "this time."},
+         "A scheduled cron run counts as missed if its task cannot be created "
+         "within this time."},
     };
 
     G_STATIC_ASSERT(G_N_ELEMENTS(table) == SCHEDULER_KEYS);

@@ -93,64 +93,65 @@ service_settings_keys(ServiceSettings *settings, ConfigKey *keys)
          "Interval between the heartbeats of an idle leader. At most half the "
          "shortest election_timeout."},
         {"idle_heartbeat", CONFIG_DURATION, &raft->idle_heartbeat, 0, hour,
-         "Unless this is 0, it is the interval between the heartbeats for a "
-         "follower that has all entries. The leader then keeps a stream open "
-         "to each follower, so the end of a process is noticed as soon as "
-         "before. A pause, a partition or a loss of power is noticed this much "
-         "later, and that time counts for leases. Use the same value on all "
+         "Interval between heartbeats to a follower that has all entries; 0 "
+         "turns this feature off. The leader keeps a stream open to each "
+         "follower, so the end of a process is still noticed quickly. A "
+         "pause, a partition or a power loss is noticed later by this "
+         "interval, which also counts for leases. Use the same value on all "
          "nodes."},
         {"batch_max_entries", CONFIG_COUNT, &raft->batch_max_entries, 1, 65536,
          "Maximum number of entries in one AppendRequest message."},
         {"batch_max_bytes", CONFIG_SIZE, &raft->batch_max_bytes, 1, 256 * 1024,
-         "Maximum size of one AppendRequest message on a stream. In a datagram "
-         "it is 60 KiB."},
+         "Maximum size of one AppendRequest message on a stream. For "
+         "datagrams, the limit is 60 KiB."},
         {"inflight_max", CONFIG_COUNT, &raft->inflight_max, 1,
          RAFT_INFLIGHT_MAX,
          "Maximum number of AppendRequest messages that a leader sends ahead "
          "of a follower's answers. After a loss, it sends fewer for a while."},
         {"snapshot_threshold", CONFIG_COUNT, &raft->snapshot_threshold, 0,
          UINT64_C(1) << 40,
-         "Number of entries after which a node takes the next snapshot. It "
-         "does so earlier if the entries exceed both the last snapshot and "
-         "half of its memory budget (4 to 64 MiB; without a budget, 64 MiB). "
-         "0: no snapshots."},
+         "Number of entries after which a node takes the next Raft snapshot. "
+         "The node takes it earlier if the entries are larger than both the "
+         "last Raft snapshot and half the memory budget. That half is clamped "
+         "to 4 to 64 MiB, and is 64 MiB without a budget. 0: never."},
         {"snapshot_spacing", CONFIG_SIZE, &raft->snapshot_spacing, 0,
          UINT64_C(1) << 40,
-         "The next snapshot also waits until the log has grown by the size of "
-         "the last one, but for no more bytes than this. A node keeps that "
-         "part of the log in memory, too. If snapshot_threshold is set, the "
-         "default is 0."},
+         "The next Raft snapshot also waits until the log has grown by the "
+         "size of the last one, or by this size if it is smaller. A node "
+         "keeps that part of the log in memory, too. If snapshot_threshold is "
+         "set, the default is 0."},
         {"snapshot_trailing", CONFIG_COUNT, &raft->snapshot_trailing, 0,
          UINT64_C(1) << 40,
-         "Number of entries that stay in the log although a snapshot covers "
-         "them. Followers that are slightly behind need them. They get at "
-         "most a quarter of the bytes that start a snapshot."},
+         "Number of entries that stay in the log although a Raft snapshot "
+         "covers them, for followers that are slightly behind. These entries "
+         "may take at most a quarter of the log size that triggers a Raft "
+         "snapshot."},
         {"snapshot_chunk", CONFIG_SIZE, &raft->snapshot_chunk, 512, 1024 * 1024,
-         "Bytes of a snapshot that are written or sent at a time."},
+         "Bytes of a Raft snapshot that are written or sent at a time."},
         {"segment_size", CONFIG_SIZE, &raft->segment_size, 128, gib,
          "Size of a log file after which the next one begins."},
         {"scrub_interval", CONFIG_DURATION, &raft->scrub_interval, SIM_MS,
          24 * hour,
-         "Pause before each pass in which a node reads its files, and "
-         "replaces damaged ones. A pass makes at most 600 reads in each such "
-         "interval, usually of snapshot_chunk bytes."},
+         "Pause between scrubs, in which a node reads its files and replaces "
+         "damaged ones. A scrub makes at most 600 reads per interval, usually "
+         "of snapshot_chunk bytes each."},
         {"sync_max_in_flight", CONFIG_COUNT, &raft->sync_max_in_flight, 1,
          RAFT_SYNCS_MAX,
-         "Maximum number of syncs under way at the same time. What is written "
-         "meanwhile shares the next one."},
+         "Maximum number of syncs under way at the same time. Later writes "
+         "share the next sync."},
         {"pre_vote", CONFIG_SWITCH, &raft->pre_vote, 0, 0,
          "A node asks whether it could win before it starts an election in a "
          "new term (Raft thesis, section 9.6)."},
         {"check_quorum", CONFIG_SWITCH, &raft->check_quorum, 0, 0,
          "A leader that hears no majority steps down (Raft thesis, section "
          "6.2), and followers that hear a leader do not vote (section 4.2.3). "
-         "With reads=index or lease, they do not vote even if this is off. A "
-         "leader also gives way if it is stuck or slow for ten of the longest "
-         "election timeouts."},
+         "With reads=index or reads=lease, the rule for followers always "
+         "applies. A leader also steps down if it is stuck or slow for ten of "
+         "the longest election timeouts."},
         {"founders", CONFIG_COUNT, &raft->founders, 0, RAFT_MEMBERS_MAX,
-         "The cluster begins with the nodes 1 to this one, as soon as they "
-         "all run. The others wait until they are added. 0 means all nodes; a "
-         "simulated cluster then begins as soon as most of them run."},
+         "Number of nodes, counted from node 1, that found the cluster once "
+         "they all run. The others wait until they are added. 0 means all "
+         "nodes; a simulated cluster then begins as soon as most of them run."},
         {"witnesses", CONFIG_NODES, &raft->witnesses, 0, 0,
          "These nodes vote, but get no data and never lead. They may be at "
          "most half of the voters. If a write is only on a leader and a "
@@ -158,23 +159,23 @@ service_settings_keys(ServiceSettings *settings, ConfigKey *keys)
          "Use the same value on all nodes. A witness cannot become an ordinary "
          "node: replace it."},
         {"reads", CONFIG_CHOICE, &raft->reads, 0, 0,
-         "How reads see every write that was acknowledged before. log: each "
-         "read becomes an entry of the log. index: the leader asks a majority "
-         "whether it still leads, and writes nothing (Raft thesis, section "
-         "6.4). lease: the leader asks nobody while it has a lease (section "
-         "6.4.1). A lease begins when the leader sends a message that a "
-         "majority then answers. It lasts for the shortest election_timeout "
-         "minus lease_margin. This needs the same election_timeout on all "
-         "nodes. Set index on all nodes before a running cluster changes from "
-         "log to lease, or its election_timeout. A client that needs to read "
-         "its own write must wait for the answer to the write first."},
+         "How a read is made to see all acknowledged writes. `log`: each read "
+         "becomes a log entry. `index`: the leader asks a majority whether it "
+         "still leads (Raft thesis, section 6.4). `lease`: the leader answers "
+         "alone while it has a lease (section 6.4.1). A lease begins when the "
+         "leader sends a message that a majority answers. It lasts for the "
+         "shortest election_timeout minus lease_margin, so all nodes need the "
+         "same election_timeout. In a running cluster, set `index` on all "
+         "nodes before you switch from `log` to `lease`, or change "
+         "election_timeout under `lease`. To read its own write, a client "
+         "must first wait for the write's response."},
         {"lease_margin", CONFIG_DURATION, &raft->lease_margin, 0, hour,
          "How far the clocks of two nodes may drift apart during the shortest "
          "election_timeout. It shortens the leases of reads=lease."},
         {"follower_reads", CONFIG_SWITCH, &raft->follower_reads, 0, 0,
-         "A follower carries out reads itself, after it has asked the leader "
-         "which entries it must have applied. Otherwise it refuses them. All "
-         "nodes must know this setting."},
+         "A follower serves reads, after asking the leader which entries it "
+         "must have applied. With `off`, followers refuse reads. All nodes "
+         "must support this setting."},
         {"hash_states", CONFIG_SWITCH, &raft->hash_states, 0, 0,
          "For tests: a node states the hash of its state after every entry, "
          "so that checks can compare the nodes at each index."},
@@ -183,24 +184,24 @@ service_settings_keys(ServiceSettings *settings, ConfigKey *keys)
          "requests are answered with BUSY."},
         {"pending_max_wait", CONFIG_DURATION, &settings->pending_wait, 0, hour,
          "While a request has waited longer than this for its commit, the "
-         "leader takes no more from clients. Choose more than a commit "
-         "normally takes, and less than clients wait. 0: the leader measures "
-         "its capacity, and refuses only while a queue builds up."},
+         "leader refuses new client requests. Choose a time between a normal "
+         "commit's and the clients' time-out. 0: the leader measures its "
+         "capacity, and refuses only while a queue builds up."},
         {"session_timeout", CONFIG_DURATION, &settings->session_timeout, SIM_MS,
          UINT64_C(8766) * hour,
-         "A session of a client ends if it is unused for longer. The leader "
-         "that opens a session decides with its own setting."},
+         "A client's session ends after this long without use. The value of "
+         "the leader that opened the session applies."},
         {"sessions_max", CONFIG_COUNT, &settings->sessions_max, 1, 10000,
-         "Maximum number of sessions. If there are as many, opening one more "
-         "ends the one that was unused for the longest."},
+         "Maximum number of sessions. At the limit, a new session ends the "
+         "least recently used one."},
         {"subscriber_timeout", CONFIG_DURATION, &settings->subscriber_timeout,
          SIM_MS, UINT64_C(8766) * hour,
-         "For services with steady time, as in the program cluster: a "
-         "subscription to events ends if it is unused for longer."},
+         "A subscription to events ends after this long without use. Applies "
+         "to services with steady time, such as `cluster`."},
         {"drift_margin", CONFIG_FRACTION, &settings->drift_margin, 0,
          QUANTITY_ONE,
-         "For services with steady time: no time-out ends early if no clock is "
-         "fast by more than this. Time-outs take this much longer."},
+         "For services with steady time: time-outs are lengthened by this "
+         "share, so that a fast clock does not end them early."},
     };
 
     G_STATIC_ASSERT(G_N_ELEMENTS(table) == SERVICE_SETTINGS_KEYS);

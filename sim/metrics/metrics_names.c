@@ -18,15 +18,14 @@ static const MetricRow rows[] = {
     {.name = "steady_latency_pN_clients_GROUP_ns",
      .unit = "ms",
      .manual =
-         "steady_latency_p50_ns and steady_latency_p99_ns of each of the first "
-         "16 "
-         "client groups, if there are several. GROUP is its name, with _ for "
-         "-, or "
-         "else its index. Each has a metric that ends with _open_ns, too"},
+         "steady_latency_p50_ns and steady_latency_p99_ns of each of the "
+         "first 16 client groups, if there are several. GROUP is the group's "
+         "name, with `_` for -, or else its index. Each metric also has an "
+         "`_open_ns` variant"},
     {.name = "steady_latency_count_clients_GROUP",
      .unit = "count",
      .manual =
-         "the operations on which these latencies of a client group rest"},
+         "the number of operations behind a client group's steady latencies"},
     {.name = "faults_KIND",
      .unit = "count",
      .manual =

@@ -46,13 +46,13 @@ list_keys(Admin *to, ConfigKey *keys)
 {
     const ConfigKey table[TRAFFIC_ADMIN_KEYS] = {
         {"purge", CONFIG_TEXT, to->texts[PURGE], 0, TRAFFIC_TEXT_MAX,
-         "topics that it purges, with spaces between them"},
+         "topics to purge, with spaces between them"},
         {"delete", CONFIG_TEXT, to->texts[DROP], 0, TRAFFIC_TEXT_MAX,
-         "topics that it deletes"},
+         "topics to delete"},
         {"delete_group_from", CONFIG_TEXT, to->texts[DELETE], 0,
-         TRAFFIC_TEXT_MAX, "topics or patterns from which it deletes a group"},
+         TRAFFIC_TEXT_MAX, "topics or patterns from which to delete `group`"},
         {"group", CONFIG_TEXT, to->group, 0, TOPIC_GROUP_MAX,
-         "the name of the group that it deletes"},
+         "the group to delete"},
     };
 
     memcpy(keys, table, sizeof table);

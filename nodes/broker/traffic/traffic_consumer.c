@@ -236,7 +236,7 @@ list_keys(Consumer *to, ConfigKey *keys)
         {"topics", CONFIG_TEXT, to->topics, 0, TRAFFIC_TEXT_MAX,
          "topics or patterns, with spaces between them"},
         {"group", CONFIG_TEXT, to->group, 0, TOPIC_GROUP_MAX,
-         "the name of its group, if it has one"},
+         "the consumer's group, if any"},
         {"from", CONFIG_CHOICE, &to->from, 0, 0, "where a new group begins"},
         {"offset", CONFIG_COUNT, &to->offset, 0, INT64_MAX,
          "the first offset, for `from: offset`"},
@@ -248,34 +248,36 @@ list_keys(Consumer *to, ConfigKey *keys)
          "time for one message"},
         {"processing_exponential", CONFIG_DURATION, &to->processing_exponential,
          0, TRAFFIC_TIME_MAX,
-         "mean of a time with an exponential distribution, which is added to "
-         "processing"},
+         "mean of an exponentially distributed time that is added to "
+         "`processing`"},
         {"prefetch", CONFIG_COUNT, &to->prefetch, 1, 1000000,
-         "the most messages that it holds without an acknowledgement"},
+         "the most unacknowledged messages that the consumer holds"},
         {"acks", CONFIG_CHOICE, &to->acks, 0, 0,
-         "how it acknowledges; shuffled is one by one in a random order"},
+         "how the consumer acknowledges; `shuffled` means one by one in a "
+         "random order"},
         {"ack_batch", CONFIG_COUNT, &to->ack_batch, 1, 1000000,
          "cumulative and shuffled acknowledgements wait for this many "
          "messages, or until the consumer is idle"},
         {"nack", CONFIG_FRACTION, &to->nack, 0, TRAFFIC_ALWAYS,
          "share of deliveries that get a negative acknowledgement"},
         {"nack_delay", CONFIG_RANGE, &to->nack_delay, 0, TRAFFIC_TIME_MAX,
-         "the delay that it asks for then"},
+         "the redelivery delay that a negative acknowledgement requests"},
         {"touch", CONFIG_FRACTION, &to->touch, 0, TRAFFIC_ALWAYS,
-         "share of deliveries whose ack_timeout it restarts when it begins to "
-         "process them"},
+         "share of deliveries whose ack_timeout the consumer restarts before "
+         "processing them"},
         {"poison", CONFIG_FRACTION, &to->poison, 0, TRAFFIC_ALWAYS,
          "share of messages that fail each time, at each consumer"},
         {"on_poison", CONFIG_CHOICE, &to->on_poison, 0, 0,
-         "its reaction to such a message; reject makes it a dead letter"},
+         "the reaction to a `poison` message; `reject` makes it a dead letter"},
         {"stall_every", CONFIG_DURATION, &to->stall_every, 0, TRAFFIC_TIME_MAX,
-         "mean time until a message takes longer; 0: never"},
+         "mean time between messages whose processing takes `stall` longer; "
+         "0: never"},
         {"stall", CONFIG_RANGE, &to->stall, 0, TRAFFIC_TIME_MAX,
-         "how much longer; the connection stays alive"},
+         "extra processing time for stall_every; the connection stays alive"},
         {"expect", CONFIG_TEXT, to->expect, 0, TRAFFIC_TEXT_MAX,
-         "such as \"orders=10 prices=5\": the run fails unless each client "
-         "takes exactly this many different messages, and none of other "
-         "topics"},
+         "message counts by topic, such as \"orders=10 prices=5\". The run "
+         "fails unless each client takes exactly these numbers of distinct "
+         "messages, and none from other topics"},
     };
 
     *to = (Consumer){.topics = ">",

@@ -241,35 +241,35 @@ list_keys(Producer *to, ConfigKey *keys)
     static const char *const arrivals[] = {"even", "poisson", NULL};
     const ConfigKey table[TRAFFIC_PRODUCER_KEYS] = {
         {"topics", CONFIG_TEXT, to->topics_text, 0, TRAFFIC_TEXT_MAX,
-         "topics, with spaces between them; each batch goes to the next one"},
+         "topics, with spaces between them; batches go to them in turn"},
         {"types", CONFIG_TEXT, to->types_text, 0, TRAFFIC_TEXT_MAX,
-         "TLV types, such as \"1 2 20..39\"; each batch has the next one. "
-         "Without topics, the type selects the topic. Without types, messages "
-         "are random bytes"},
+         "TLV types, such as \"1 2 20..39\"; batches use them in turn. "
+         "Without `topics`, the type selects the topic. Without `types`, "
+         "messages are random bytes"},
         {"messages", CONFIG_COUNT, &to->messages, 0, INT64_MAX,
          "each client publishes this many; 0: no limit"},
         {"size", CONFIG_SIZE, &to->size, 0, (uint64_t)TOPIC_MESSAGE_MAX,
          "size of a message, or of its TLV value unless the type has a fixed "
          "size"},
         {"size_max", CONFIG_SIZE, &to->size_max, 0, (uint64_t)TOPIC_MESSAGE_MAX,
-         "if this is not 0, sizes are drawn from size to size_max"},
+         "if this is not 0, sizes are drawn between `size` and size_max"},
         {"batch", CONFIG_COUNT, &to->batch, 1, 100000,
          "messages that are published together, with the same priority and "
          "delay"},
         {"arrivals", CONFIG_CHOICE, &to->arrivals, 0, 0,
-         "with a rate, the times between batches are equal, or have an "
-         "exponential distribution"},
+         "with a rate: the gaps between batches are equal (`even`) or "
+         "exponential (`poisson`)"},
         {"level", CONFIG_CHOICE, &to->level, 0, 0,
          "the level of confirmations"},
         {"priorities", CONFIG_COUNT, &to->priorities, 1, TOPIC_PRIORITY_MAX + 1,
-         "the priority of a batch is drawn from 0 to one below this number"},
+         "number of priorities, counted from 0; each batch draws one"},
         {"delayed", CONFIG_FRACTION, &to->delayed, 0, TRAFFIC_ALWAYS,
          "share of batches that have a delay"},
         {"scheduled", CONFIG_FRACTION, &to->scheduled, 0, TRAFFIC_ALWAYS,
-         "share of batches that have a time: the producer's wall clock and a "
-         "delay"},
+         "share of batches with a delivery time: the producer's wall clock "
+         "plus `delay`"},
         {"delay", CONFIG_RANGE, &to->delay, 0, TRAFFIC_TIME_MAX,
-         "the delay of these batches"},
+         "the delay of `delayed` and `scheduled` batches"},
         {"max_unconfirmed", CONFIG_COUNT, &to->max_unconfirmed, 1, 1000000,
          "the producer waits while this many messages, or 2 MiB, have no "
          "outcome"},

@@ -54,22 +54,28 @@ gateway_keys(ConfigKey *keys, GatewaySettings *own)
         {"gateway_users", CONFIG_TEXT, own->users, 0, sizeof own->users - 1,
          "NAME:PASSWORD:ROLE[:TENANT], with spaces between users."},
         {"gateway_secret", CONFIG_TEXT, own->secret, 0, sizeof own->secret - 1,
-         "Signs tokens. Users need one of 32 or more random characters."},
+         "The secret that signs tokens. gateway_users requires one of at "
+         "least 32 random characters."},
         {"gateway_hosts", CONFIG_TEXT, own->hosts, 0, sizeof own->hosts - 1,
-         "More names for Host (without a port) and Origin (with its port)."},
+         "Further accepted values of the headers Host (without a port) and "
+         "Origin (with its port)."},
         {"gateway_token_lifetime", CONFIG_DURATION, &own->token_lifetime, SIM_S,
          366 * day, "How long a token is valid."},
         {"gateway_tenant_rate", CONFIG_COUNT, &own->rate, 1, 1000000,
-         "Requests and KiB of answers a second, of each tenant at one node."},
+         "Maximum requests per second, per tenant and node. Each KiB of "
+         "responses counts as a request."},
         {"gateway_tenant_connections", CONFIG_COUNT, &own->tenant_connections,
-         1, NODE_ID_MAX, "Connections of each tenant at one node."},
+         1, NODE_ID_MAX, "Maximum connections per tenant and node."},
         {"gateway_connections", CONFIG_COUNT, &own->limits.connections, 1,
          NODE_ID_MAX,
-         "One more closes the longest idle or slow one, or gets 503."},
+         "Maximum connections. At the limit, a new connection replaces the "
+         "longest idle or slow one, or gets 503."},
         {"gateway_request_timeout", CONFIG_DURATION, &own->limits.request_time,
-         SIM_S, day, "From the first byte of a request to its last."},
+         SIM_S, day, "Time limit for receiving a whole request."},
         {"gateway_idle_timeout", CONFIG_DURATION, &own->limits.idle_time, SIM_S,
-         day, "Between requests, and for the answer to a WebSocket's ping."}};
+         day,
+         "Time limit between requests, and for answering a WebSocket "
+         "ping."}};
 
     memcpy(keys, all, sizeof all);
     *own = (GatewaySettings){.limits = {2048, DECLARED_REQUEST_MAX, 10 * SIM_S,

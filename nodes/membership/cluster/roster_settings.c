@@ -43,20 +43,21 @@ roster_settings_keys(RosterSettings *settings, ConfigKey *keys)
         {"slots", CONFIG_COUNT, &settings->slots, 0, 100000,
          "The most tasks that the node runs at a time."},
         {"run_tasks", CONFIG_SWITCH, &settings->run_tasks, 0, 0,
-         "The node runs tasks. Live, this lets every peer run any command as "
-         "the node's user. So can every client, unless permit lines restrict "
-         "the permission `run`. In a simulation the default is on."},
+         "The node runs tasks. On a live node, every peer can then run any "
+         "command as the node's user. So can every client, unless `permit` "
+         "lines restrict the permission `run`. In a simulation the default is "
+         "on."},
         {"policy", CONFIG_CHOICE, &settings->policy, 0, 0,
-         "Which tasks may pass a queued task that has no room. first-fit: all "
-         "that fit, until reserve_after. fcfs: none. easy: those that are not "
-         "expected to delay it (EASY backfilling). The leader's value is "
-         "used."},
+         "Which tasks may overtake a queued task that fits on no node. "
+         "first-fit: all that fit, until reserve_after. fcfs: none. easy: "
+         "those that are not expected to delay it (EASY backfilling). The "
+         "leader's value is used."},
         {"join_after", CONFIG_DURATION, &settings->join_after, 0, DAYS_30,
          "At its first start, a node that is no founder asks to join after "
          "this time."},
         {"leave", CONFIG_SWITCH, &settings->leave, 0, 0,
-         "The node leaves the cluster, or takes back its request to join. If "
-         "this is switched off again, it asks to join."},
+         "The node leaves the cluster, or takes back its request to join. "
+         "With `off` again, the node asks to rejoin."},
         {"leave_on_stop", CONFIG_SWITCH, &settings->leave_on_stop, 0, 0,
          "A worker that is told to stop first tries to leave, for at most 800 "
          "ms. Voters ignore this, so that restarts do not shrink the quorum."},
@@ -66,9 +67,8 @@ roster_settings_keys(RosterSettings *settings, ConfigKey *keys)
          "log."},
         {"offline_after", CONFIG_DURATION, &settings->offline_after, SIM_MS,
          DAYS_30,
-         "A member is offline after this time without a heartbeat. It is at "
-         "least twice member_heartbeat. "
-         "The leader's value is used."},
+         "A member is offline after this time without a heartbeat. The time "
+         "is at least twice member_heartbeat. The leader's value is used."},
         {"approval", CONFIG_CHOICE, &settings->approval, 0, 0,
          "manual: each new node waits for an operator. rule: a node with one "
          "of approve_tags joins at once, and the others wait. auto: all join "

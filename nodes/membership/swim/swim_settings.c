@@ -59,35 +59,37 @@ static const struct {
         "The most updates that a message carries as gossip. An update takes 6 "
         "to 14 bytes, unless its numbers are large."),
     KEY(gossip_interval, DURATION, SIM_MS, HOUR,
-        "While there are updates, they are also sent in messages of their own, "
-        "at this interval."),
+        "Interval between gossip messages, which carry updates in addition to "
+        "the probes."),
     KEY(gossip_fanout, COUNT, 0, SWIM_CHOSEN_MAX,
-        "Number of members that get such a message. 0: updates travel only "
-        "with probes, as in the SWIM paper."),
+        "Number of members that get each gossip message. 0: updates travel "
+        "only with probes, as in the SWIM paper."),
     KEY(gossip_to_dead, DURATION, 0, HOUR,
-        "A dead member gets gossip for this long, so that it can refute."),
+        "A dead member gets gossip for this long, so that it can refute its "
+        "death."),
     KEY(suspicion, SWITCH, 0, 0,
         "off: a failed probe makes its target dead at once."),
     KEY(suspicion_factor, COUNT, 1, 100,
         "Alpha: a suspicion lasts at least alpha * log(n) periods."),
     KEY(logarithm, CHOICE, 0, 0,
-        "The logarithm for retransmit_factor and suspicion_factor. log10 is "
-        "that of memberlist, and counts as at least 1. ln is that of the SWIM "
-        "paper: both factors then multiply ln(n + 1), rounded up."),
+        "The logarithm for retransmit_factor and suspicion_factor. `log10` "
+        "follows memberlist, and is at least 1. `ln` follows the SWIM paper: "
+        "both factors multiply ln(n + 1), rounded up."),
     KEY(dynamic_suspicion, SWITCH, 0, 0,
         "Lifeguard: a suspicion lasts longer unless other members confirm it."),
     KEY(suspicion_max_factor, COUNT, 1, 100,
         "Beta: without a confirmation, a suspicion lasts beta times as long as "
         "the shortest one."),
     KEY(confirmations, COUNT, 0, SWIM_CONFIRMATIONS_MAX,
-        "K: the number of further accusers that makes a suspicion shortest. "
-        "Groups of fewer than K + 2 members always use the shortest time. "
-        "memberlist uses suspicion_factor - 2."),
+        "K: after this many confirmations, a suspicion has its shortest "
+        "time-out. Groups of fewer than K + 2 members always use the shortest "
+        "time. memberlist uses suspicion_factor - 2."),
     KEY(local_health, SWITCH, 0, 0,
         "Lifeguard: a member that misses answers or is accused probes more "
         "slowly."),
     KEY(health_max, COUNT, 0, 100,
-        "S: period and timeout grow by a factor of at most S + 1."),
+        "S: local_health lengthens probe_period and probe_timeout by a factor "
+        "of at most S + 1."),
     KEY(nacks, SWITCH, 0, 0,
         "Lifeguard: a helper that gets no answer sends a negative "
         "acknowledgement (nack). Then only silent helpers count against local "
@@ -97,9 +99,9 @@ static const struct {
     KEY(buddy, SWITCH, 0, 0,
         "Lifeguard: each ping to a suspect tells it of the suspicion."),
     KEY(exchange_interval, DURATION, 0, HOUR,
-        "Time between a member's exchanges of its whole table with another. "
-        "Each doubling of the group beyond 32 members adds this time. 0: "
-        "never."),
+        "Interval at which a member exchanges its whole member table with a "
+        "peer. The interval grows by this time for each doubling of the group "
+        "beyond 32 members. 0: never."),
     KEY(reconnect_interval, DURATION, 0, HOUR,
         "Time between a member's attempts to reach a node that is dead, has "
         "left or is unknown. A member tries sooner if it has just joined, or "
@@ -112,11 +114,12 @@ static const struct {
         "off: death is final, as in the SWIM paper. A member stops sending "
         "when it learns that it was declared dead."),
     KEY(acquainted, COUNT, 0, NODE_ID_SIMULATED_MAX,
-        "The nodes up to this one know each other at their first start. The "
-        "others join: they ask node 1, and then a random node in each period."),
+        "Number of nodes, counted from node 1, that know each other at their "
+        "first start. The others join: they ask node 1, and then a random "
+        "node in each period."),
     KEY(join_interval, DURATION, 0, HOUR,
-        "At their first start, these others join one after the other, each "
-        "after this time."),
+        "Interval between the first joins of the nodes that are not "
+        "`acquainted`."),
     KEY(names, COUNT, 0, NODE_ID_SIMULATED_MAX,
         "Number of different names. With 5, node 6 calls itself member 1, node "
         "7 member 2, and so on. 0: each node has its own name."),

@@ -33,11 +33,11 @@ static const ScenarioManualSettings node_settings = {
 
 static const ScenarioManualSettings admin_settings = {
     .program = "admin",
-    .about = "More keys of clients[].config; the client also has those of the "
-             "broker's clients. After each downtime, it draws one name from "
-             "purge, delete and delete_group_from, and makes that request. "
-             "From then on, offsets and order are not judged in the topics of "
-             "the request, so give it topics of its own.",
+    .about = "More keys of clients[].config; the keys of the broker's clients "
+             "also apply. After each `downtime`, the client draws one name "
+             "from `purge`, `delete` and delete_group_from, and makes that "
+             "request. Offsets and order are no longer checked in the "
+             "affected topics, so give this client its own topics.",
     .count = TRAFFIC_ADMIN_KEYS,
     .keys = traffic_admin_keys,
     .next = &node_settings};
@@ -52,9 +52,9 @@ static const ScenarioManualSettings consumer_settings = {
 
 static const ScenarioManualSettings producer_settings = {
     .program = "producer",
-    .about = "More keys of clients[].config; topics or types is required. "
-             "clients[].rate counts messages. While a batch waits for the "
-             "library, later ones are skipped. Without a rate, "
+    .about = "More keys of clients[].config; `topics` or `types` is required. "
+             "clients[].rate counts messages. While the client library blocks "
+             "a batch, later batches are skipped. Without a rate, "
              "clients[].outstanding batches are under way, with "
              "clients[].think between an outcome and the next batch. After "
              "clients[].stop, the producer waits for its outcomes and leaves. "
@@ -75,14 +75,14 @@ static const ScenarioManualSettings shared_settings = {
     .program = "the broker's clients",
     .about =
         "seedbed-broker(7) has the keys of nodes.config for the program "
-        "broker. Its client programs are producer and consumer. With them, "
-        "expect.safety checks each message: its level, bytes, topic, offset, "
-        "order and time, its deliveries and its acknowledgements (`seedbed "
-        "list checks`). expect.drained_within checks that it arrives in the "
-        "end. Both programs connect at clients[].start, give up an attempt "
-        "after clients[].timeout, and have these keys of clients[].config. "
-        "So does the client program lister. It lists the topics that match its "
-        "key pattern, or all, and does so again after each downtime.",
+        "broker. Its client programs are `producer`, `consumer` and `lister`. "
+        "expect.safety checks each message's level, bytes, topic, offset, "
+        "order, time, deliveries and acknowledgements. expect.drained_within "
+        "checks that each message arrives. The clients connect at "
+        "clients[].start, and give up an attempt after clients[].timeout. "
+        "After each `downtime`, a `lister` lists the topics that match its "
+        "setting `pattern` (default: all). All three take these keys of "
+        "clients[].config.",
     .count = TRAFFIC_KEYS,
     .keys = shared_keys,
     .next = &producer_settings};

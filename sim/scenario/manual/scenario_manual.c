@@ -34,36 +34,34 @@ static void append_regions(GString *out);
 static const char *const quantities[][2] = {
     {"durations", "30 s, 150 ms, 1.5 us. Units: ns us ms s min h d."},
     {"sizes", "64 KiB. Units: B kB MB GB TB KiB MiB GiB TiB."},
-    {"rates", "10 Mbit, 100 MiB/s; of operations: 20/s or 6/min. These are "
-              "rounded to a multiple of 0.001/s."},
+    {"rates", "10 Mbit, 100 MiB/s. Operation rates, such as 20/s or 6/min, "
+              "are rounded to a multiple of 0.001/s."},
     {"shares", "0.5%, 50 ppm."},
     {"ranges",
      "A range such as \"150..300 ms\" may stand for a single number, and "
-     "{choose: [1 ms, 5 ms]} for any value. The seed then decides the value. "
-     "It does so for each key separately, so a new range changes no other "
-     "key. To draw several keys together, give their choices one name, as in "
-     "{choose: [1 s, 30 s], with: timers}. Lists of equal length then yield "
-     "the items at the same position."},
+     "{choose: [1 ms, 5 ms]} for any value. The seed decides each key "
+     "separately, so a new range changes no other key. To draw several keys "
+     "together, give their choices one name, as in {choose: [1 s, 30 s], "
+     "with: timers}. The seed then picks the same position in all such lists "
+     "of equal length."},
     {"networks",
-     "{lan: 3 s, wan: 20 s} lets a deadline or a window fit the network. The "
-     "second value applies if the delay of network.links is at least 10 ms; "
-     "regions, rules and faults do not count. It may contain a choice, or be "
-     "an item of one."},
+     "{lan: 3 s, wan: 20 s} adapts a time to the network. The `wan` value "
+     "applies if the delay of network.links is at least 10 ms; regions, rules "
+     "and faults are ignored. This form and `choose` can be nested."},
 };
 
 static const char *const selectors[][2] = {
     {"all", "every node, but no client"},
     {"one", "a random node"},
     {"random:8", "8 random nodes"},
-    {"minority", "random nodes, as many as a majority can do without"},
+    {"minority", "random nodes, as many as still leave a majority"},
     {"majority", "random nodes, just enough for a majority"},
     {"leader", "the node that leads at that moment, if there is one"},
     {"followers", "all nodes but the leader"},
     {"clients", "every client"},
     {"rest", "all nodes that the fault has not named yet, but no client. A "
-             "client that no side of a partition names still reaches all "
-             "nodes, unless it runs on one. To cut it off, write [rest, "
-             "clients]"},
+             "partition cuts off only the clients that it names, or that run "
+             "on a node. To include all clients, write [rest, clients]"},
     {"n3", "node 3"},
     {"c4", "client 4; the numbers of clients follow those of the nodes"},
     {"storage", "every node or client of the group of this name"},
@@ -71,53 +69,50 @@ static const char *const selectors[][2] = {
     {"storage:one", "a random member of that group; storage:minority and "
                     "storage:majority draw several"},
     {"region:eu-central-1", "the nodes of a region"},
-    {"region:eu",
-     "the nodes of all regions whose names begin so; or those of a "
-     "preset, region:europe"},
+    {"region:eu", "the nodes of all regions with this prefix; a preset such as "
+                  "region:europe also works"},
     {"zone:a", "the nodes and clients of a zone"},
     {"zone:one",
-     "those of a random zone that has nodes; region:one draws a region"},
+     "the hosts of a random zone that has nodes; region:one draws a region"},
     {"[leader, one]",
-     "all of these; random nodes are chosen from those not yet in the list"},
+     "the union of these selectors; random ones skip nodes already selected"},
 };
 
 /* An example of each criterion, and its meaning. */
 static const char *const criteria[][2] = {
     {"availability >= 99%",
-     "share of the ended operations that succeeded. The same bound applies to "
-     "the share of time without an outage. An outage is 1 s or more in which "
-     "clients wait and no operation succeeds. The start of the cluster "
-     "(startup_ns) is left out, and so is the time before clients start and "
-     "after they stop or their scripts end."},
+     "share of the ended operations that succeeded. The share of time without "
+     "an outage must meet the same bound. An outage is 1 s or more in which "
+     "clients wait and no operation succeeds. Only the time in which clients "
+     "run counts, without the start of the cluster (startup_ns)."},
     {"error-rate <= 1%",
      "share of the ended operations that failed or got no answer, without the "
      "start of the cluster"},
     {"throughput >= 50/s",
-     "operations that succeeded, in the same time as for availability"},
+     "rate of successful operations, over the same period as `availability`"},
     {"steady-latency.p99 <= 200 ms",
      "time that operations waited for their answers, without the start of the "
-     "cluster; also steady-latency.p50 and steady-latency.max. Operations "
-     "without an answer count with the time that they waited; if the value is "
-     "then only a lower bound within the limit, it is not judged."},
+     "cluster; also steady-latency.p50 and steady-latency.max. An unanswered "
+     "operation counts with its wait so far, which can make the value a lower "
+     "bound. A lower bound within the limit is not judged."},
     {"latency.p99 <= 200 ms",
-     "latency of only the operations that succeeded, the start of the run "
-     "included: a quantile such as p50 or "
-     "p99.9, latency.mean, or latency.max, which includes operations that "
-     "are still open at the end"},
+     "latency of successful operations, including the start of the run. Use "
+     "any quantile, such as p50 or p99.9, or latency.mean or latency.max. "
+     "Only latency.max includes operations still open at the end."},
     {"outage <= 2 s",
-     "longest time in which clients waited and no operation succeeded, the "
-     "start of the run included; not judged if the run ends in an outage "
-     "(outage_open_ns) that is still within the limit. steady-outage leaves "
-     "the start out, and needs an operation after it."},
+     "longest time in which clients waited and no operation succeeded, "
+     "including the start of the run. Not judged if the run ends in an outage "
+     "that is still within the limit. `steady-outage` omits the start, and is "
+     "judged only if an operation follows the start."},
     {"takeover-time <= 1 s",
-     "longest time from the loss of a leader to the election of the next one, "
-     "unless that leader fails to serve the clients that ask it; not judged "
-     "if the run ends without a leader while still within the limit"},
+     "longest time from the loss of a leader to the election of a successor "
+     "that serves its clients. Not judged if the run ends without a leader "
+     "while still within the limit."},
     {"failover-time <= 1 s",
      "longest time from the loss of a leader to the first successful "
-     "operation under the next one, the time-outs of clients included; not "
-     "judged if the run ends during such a wait while still within the limit, "
-     "or if only idle clients made it exceed the limit"},
+     "operation under the next one, including client time-outs. Not judged if "
+     "the run ends during such a wait while still within the limit, or if "
+     "only idle clients made it exceed the limit"},
     {"messages-per-operation <= 40",
      "messages sent for each operation that succeeded"},
     {"leaders-per-term <= 1",
@@ -134,36 +129,34 @@ static const char *const criteria[][2] = {
      "largest size of the log that a leader had written since its last "
      "snapshot"},
     {"compared >= 100",
-     "highest index at which the states of nodes were compared"},
+     "highest log index at which the states of nodes were compared"},
     {"elections <= 5",
-     "any other metric; see METRICS. The bound of a metric in ns is a "
-     "duration, in bytes a size."},
+     "any other metric; see METRICS. Write a duration for a metric in ns, and "
+     "a size for one in bytes."},
     {"consistent",
-     "all running members have applied the same entries, up to "
-     "where the slowest of them is. Nodes must state their log, "
-     "as raft-kv does. An entry that is left out is found only if they state "
-     "raft.restore. Not judged if a running member has applied nothing. "
-     "States are compared by the invariant snapshot-state: for services, at "
-     "snapshots, at every 16th index up to 1024, and then at every 256th. The "
-     "summary of a run says up to which index."},
+     "all running members have applied the same entries, up to the slowest "
+     "member's index. Nodes must report their log, as raft-kv does. A skipped "
+     "entry is detected only if they also report raft.restore. Not judged if "
+     "a running member has applied nothing. The invariant `snapshot-state` "
+     "compares the states of services: at each Raft snapshot, at every 16th "
+     "index up to 1024, and then at every 256th."},
     {"converged", "at the end, every running node has applied what was "
-                  "committed a second earlier. Only nodes that have been "
-                  "members since then count."},
+                  "committed a second earlier. Nodes that joined more "
+                  "recently are exempt."},
     {"converged within 3 s of heal",
      "every running member has applied what was committed at the event; not "
-     "judged if that is nothing"},
+     "judged if nothing was committed"},
     {"leader within 2 s of crash",
      "a running node leads, even if it has done so all along. A paused node "
      "does not lead."},
     {"stable within 3 s of heal",
      "for a whole second there was a leader and no new term"},
     {"progress within 3 s of last-change",
-     "an operation that began after the event succeeds. Changes of members "
-     "and transfers do not count here, nor in availability, outage, "
-     "throughput, latency or the metrics."},
+     "an operation that began after the event succeeds. Membership changes "
+     "and leadership transfers do not count as operations."},
     {"availability >= 99% eventually within 5 s of heal",
-     "true in some whole second after the event. error-rate, throughput and "
-     "latency can be used in the same way."},
+     "the bound holds for at least one whole second after the event. This "
+     "form also works with `error-rate`, `throughput` and `latency`."},
 };
 
 char *
@@ -181,21 +174,20 @@ scenario_manual(const ScenarioManualSettings *const *settings,
         ".SH DESCRIPTION\n"
         "A scenario is a YAML file that describes a cluster, its network, "
         "disks and clients, what goes wrong, and what must hold. All keys are "
-        "optional, except those marked as required in the items of a list. "
-        "Anchors (&name), aliases (*name) and merge keys (<<) work; the copies "
-        "may have 16 MiB in all. Keys at the top that begin with x- are "
-        "ignored, so they can hold anchors. Repeated keys are not allowed, and "
-        "the only tags are !reset and !override, as in Compose. With the key "
-        "compose, a scenario adds its keys to those of Compose files; "
-        "seedbed-compose(7) describes it. A mistake "
-        "is reported in one line with file, line, column, key, what was found "
-        "and what was expected.\n"
+        "optional unless they are marked as required. A key must not be "
+        "repeated. With the key `compose`, a scenario adds its keys to those "
+        "of Compose files; see seedbed-compose(7).\n"
         ".PP\n"
-        "The option \\-\\-set path.to.key=VALUE of seedbed(1) replaces a value "
-        "of the file. An item of a list is named by its index from 0, as in "
-        "\\-\\-set clients.0.count=5; the index after the last one adds an "
-        "item. The value null restores the default. A program gets it as the "
-        "word null, which is an ordinary value for a setting that takes text.\n"
+        "YAML anchors (&name), aliases (*name) and merge keys (<<) work, and "
+        "may expand to 16 MiB in all. Top-level keys that begin with x- are "
+        "ignored, so they can hold anchors. The only tags are !reset and "
+        "!override, as in Compose.\n"
+        ".PP\n"
+        "The option \\-\\-set path.to.key=VALUE of seedbed(1) replaces a "
+        "value of the file. An item of a list is named by its index from 0, "
+        "as in \\-\\-set clients.0.count=5; the index after the last one adds "
+        "an item. The value null restores the default. In a program's "
+        "settings, null is passed on as an ordinary word.\n"
         ".SH QUANTITIES\n");
 
     for (unsigned i = 0; i < G_N_ELEMENTS(quantities); i++) {
@@ -221,11 +213,11 @@ scenario_manual(const ScenarioManualSettings *const *settings,
                     "keys of faults.timed and without ranges. Every run "
                     "folder has the plan that was drawn for it, plan.yaml. "
                     "The option \\-\\-plan uses such a file, edited or not, "
-                    "instead of drawing one. The numbers of the lines stay "
-                    "the same when others are removed. A fault that a "
-                    "program has ordered is a line with the key ordered. "
-                    "Removing or editing it changes nothing; add ignored: "
-                    "true to run without it.\n"
+                    "instead of drawing one. Lines keep their numbers when "
+                    "others are removed. A line with the key `ordered` "
+                    "records a fault that a program ordered. Removing or "
+                    "editing that line changes nothing; add `ignored: true` "
+                    "to run without the fault.\n"
                     ".PP\n"
                     ".EX\n"
                     "- {n: 1, at: \"5 s\", kind: partition, nodes: minority, "
@@ -293,10 +285,11 @@ append_netem(GString *out)
          "rates much smaller."},
         {"duplicate", "The second copy is not lost."},
         {"limit",
-         "It counts the packets that wait for the rate, not those that are "
-         "delayed. TCP waits instead of exceeding it."},
+         "Counts only packets queued by `rate`, not those held by `delay`. "
+         "TCP waits instead of exceeding the limit."},
         {"rate",
-         "Each packet of up to 1,448 bytes counts 66 more for its headers."},
+         "Each packet of up to 1,448 bytes counts 66 more bytes for its "
+         "headers."},
         {"rate with jitter", "Packets may overtake each other."},
         {"reorder without delay, distribution without jitter",
          "They have no effect. tc refuses them."}};
@@ -401,12 +394,11 @@ append_selectors(GString *out)
 {
     g_string_append(out, ".SH SELECTORS\n"
                          "Selectors name nodes and clients. They are resolved "
-                         "when they are needed, so leader is the node that "
-                         "leads at that moment. A program of your own reports "
-                         "its leader with PROBE_ROLE of "
-                         "seedbed/nodes/probes.h. Nodes outside the cluster "
-                         "(see nodes.groups) are never leader or followers, "
-                         "and are drawn only by the name of their group.\n");
+                         "when they are used. Your own program reports its "
+                         "leader with PROBE_ROLE from seedbed/nodes/probes.h. "
+                         "Nodes of `outside` groups are never `leader` or "
+                         "`followers`, and only selectors that name their "
+                         "group draw them.\n");
     for (unsigned i = 0; i < G_N_ELEMENTS(selectors); i++) {
         append_head(out, selectors[i][0]);
         append_text(out, selectors[i][1]);
@@ -418,17 +410,17 @@ append_kinds(GString *out)
 {
     g_string_append(
         out, ".SH FAULT KINDS\n"
-             "Clients can be hit by crash, kill, stop, pause, slow, the "
-             "blocks, the faults of clocks and the kinds with the key to. "
-             "A fault of a clock hits only the clients that it names, as with "
-             "clients, c4 or the name of a group. "
-             "run and sweep warn about a fault that names clients which it "
-             "cannot hit. "
-             "When the process of a client ends, its open operations "
-             "end as info. It "
-             "starts again without its state, but its clock has gone "
-             "on, so its start and stop still hold. "
-             "The metrics crashes and restarts count only nodes.\n");
+             "The key `for` says how long a fault lasts. Without `for`, the "
+             "fault lasts until the run ends. A kind that acts only once, "
+             "such as `clock-step` or `reset`, takes no `for`.\n"
+             ".PP\n"
+             "These kinds can hit clients: `crash`, `kill`, `stop`, `pause`, "
+             "`slow`, the block and clock faults, and all kinds with the key "
+             "`to`. A clock fault hits only clients that its selector names. "
+             "When a client's process ends, its open operations end as "
+             "`info`. The client restarts without its state, but keeps its "
+             "times `start` and `stop`. The metrics `crashes` and `restarts` "
+             "count only nodes.\n");
     for (unsigned i = 1; i < FAULT_KIND_COUNT; i++) {
         append_head(out, fault_kind_name((FaultKind)i));
         append_text(out, fault_kind_row((FaultKind)i)->manual);
@@ -442,27 +434,29 @@ append_criteria(GString *out)
     g_string_append(out, ".SH CRITERIA\n");
     append_text(
         out,
-        "Each line of expect.criteria is one criterion. Without `within` it is "
-        "judged once, for the whole run. With `within TIME of EVENT` it must "
-        "come true in that time after each such event. Events are start, fault "
-        "(any fault begins), heal (no fault is in force any more), last-change "
-        "(a fault begins or ends, and no other one within the time), "
-        "leader-loss, and the name of a fault kind (such a fault begins). If "
-        "the run ends too soon after the last change, no earlier one counts.");
+        "Each line of expect.criteria is one criterion. Without `within`, it "
+        "is judged once, for the whole run. With `within TIME of EVENT`, it "
+        "must become true within TIME after each such event. EVENT is "
+        "`start`, `leader-loss`, `fault` (any fault begins), a fault kind "
+        "(such a fault begins), `heal` (no fault is active any more) or "
+        "`last-change`. `last-change` means that a fault starts or ends, and "
+        "no other fault does so within TIME. If the run ends too soon after "
+        "the final change, `last-change` is not judged.");
     g_string_append(out, ".PP\n");
     append_text(
         out,
-        "An event is not judged if another fault begins, or the run ends, "
-        "before the criterion came true and before its time is up. run.json "
-        "and the summary show what was measured. If nodes or clients stated "
-        "nothing that a criterion is about, the verdict is unknown. So it is "
-        "if no event was judged, unless the seed draws the faults: then other "
-        "seeds may have the event, and a sweep is unknown if none has. "
-        "All other keys of expect that the scenario "
-        "has follow the same rule. So does an upper bound above 0 on "
-        "takeover-time, failover-time, no-leader.max or recovery_ns, if there "
-        "was no such wait. In a scenario without faults, the last three then "
-        "leave the verdict as it is.");
+        "An event is not judged if another fault begins or the run ends while "
+        "the criterion is still pending. run.json and the summary show what "
+        "was measured. The verdict is unknown if no node or client reported "
+        "the data that a criterion needs. It is also unknown if no event was "
+        "judged. With random faults, such a run can pass, but a sweep is "
+        "unknown if no seed judged an event.\n"
+        ".PP\n"
+        "These rules also apply to the other `expect` keys that you set. An "
+        "upper bound above 0 on takeover-time, failover-time, no-leader.max "
+        "or recovery_ns counts as not judged if no such wait occurred. In a "
+        "scenario without faults, only an unjudged takeover-time makes the "
+        "verdict unknown; the other three do not.");
     for (unsigned i = 0; i < G_N_ELEMENTS(criteria); i++) {
         append_head(out, criteria[i][0]);
         append_text(out, criteria[i][1]);
@@ -474,10 +468,10 @@ append_metrics(GString *out, const char *const *metrics)
 {
     g_string_append(out, ".SH METRICS\n");
     append_text(out,
-                "A run counts those of these metrics that apply to its "
-                "program. A companion can add others. The first name is used "
-                "in run.json and in the database of a sweep. Criteria and "
-                "`seedbed plot` also accept the short name after it.");
+                "A run records the metrics that apply to its program. A "
+                "companion can add others. The first name is used in run.json "
+                "and in the database of a sweep. Criteria and `seedbed plot` "
+                "also accept the short name after it.");
     for (; metrics[0] != NULL; metrics += 4) {
         g_autofree char *names = g_strconcat(
             metrics[0], metrics[1][0] != '\0' ? ", " : "", metrics[1], NULL);
@@ -500,28 +494,30 @@ append_children(GString *out)
         {"test A OPERATOR B", "= and != compare texts. -lt, -le, -eq, -ne, -ge "
                               "and -gt compare integers."},
         {"sh -c SCRIPT",
-         "The commands above and below, joined by ;, &&, || or new lines. "
-         "Words may have single and double quotes, $NAME and ${NAME}. The step "
-         "program must have set the variable; it cannot set PATH. >&2 sends "
-         "output to stderr."},
+         "The commands of this list, joined by ;, &&, || or new lines. Words "
+         "may have single and double quotes, $NAME and ${NAME}. Only "
+         "variables that the step program has set can be used; it cannot set "
+         "PATH. >&2 sends output to stderr."},
         {"exit [N]", "Only in a script. N is 0 to 255."},
         {"trap '' TERM", "Only in a script. Ignores SIGTERM from then on."},
-        {"kill -N $$", "Only in a script. Sends it signal N, 1 to 31."},
+        {"kill -N $$", "Only in a script. Sends signal N (1 to 31) to the "
+                       "script."},
     };
 
     g_string_append(out, ".SH CHILD PROCESSES\n");
     append_text(out,
-                "If a step program starts a process, the simulator runs "
-                "nothing. It works out the duration, output and exit code that "
-                "the command would have on a live node. A child takes 1 ms to "
-                "start; after that only sleep takes time. Signals have their "
-                "default actions of Linux. Children run on while their node is "
-                "paused, and die when it ends. If a node needs more than 1 s "
-                "to end its children, give stop faults a larger amount.");
+                "If a step program starts a process, the simulator does not "
+                "execute it. It computes the duration, output and exit code "
+                "that the command would have on a live node. A child takes 1 "
+                "ms to start; after that, only `sleep` takes time. Signals "
+                "have their default Linux actions. Children keep running "
+                "while their node is paused, and die when it ends. If a node "
+                "needs more than 1 s to end its children, give `stop` faults "
+                "a larger `amount`.");
     g_string_append(out, ".PP\n");
     append_text(out,
-                "Only these commands are known. Any other fails the run as a "
-                "crash of the node, even if the script would skip it.");
+                "Only these commands are supported. Any other crashes the "
+                "node and fails the run, even if the script would skip it.");
     for (unsigned i = 0; i < G_N_ELEMENTS(commands); i++) {
         append_head(out, commands[i][0]);
         append_text(out, commands[i][1]);

@@ -167,11 +167,11 @@ setting_keys(ConfigKey *keys)
 static const ScenarioManualSettings settings = {
     .program = "cluster",
     .about = "Keys of nodes.config for the program cluster, which "
-             "seedbed-cluster(1) describes. It also has those of swim and "
-             "raft-kv, except names and witnesses. A key below may end with "
-             "one node or a range, as in role-n4 or tags-n4-n6; for these "
-             "nodes it replaces the plain key. A running node applies changes "
-             "of the keys below, except role.",
+             "seedbed-cluster(1) describes. It also takes the keys of swim "
+             "and raft-kv, except `names` and `witnesses`. To override a key "
+             "below for some nodes, add a suffix, as in `role-n4` or "
+             "`tags-n4-n6`. A running node applies changes of these keys, "
+             "except `role`.",
     .count = ROSTER_SETTINGS_KEYS,
     .keys = setting_keys};
 

@@ -114,8 +114,8 @@ setting_keys(ConfigKey *keys)
 static const ScenarioManualSettings settings = {
     .program = "swim",
     .about =
-        "Keys of nodes.config for the program swim. A running node applies a "
-        "change of metadata; other changes count from its next start on.",
+        "Keys of nodes.config for the program swim. A change of `metadata` "
+        "applies at once; other changes apply at the next start.",
     .count = SWIM_SETTINGS_KEYS,
     .keys = setting_keys};
 

@@ -155,9 +155,9 @@ setting_keys(ConfigKey *keys)
 static const ScenarioManualSettings settings = {
     .program = "platform",
     .about = "Keys of nodes.config for the program platform, beside those of "
-             "raft-kv. The values of the leader hold on all nodes, except for "
-             "those of the gateway. The first five keys and those of the "
-             "gateway exist in every program with declared services.",
+             "raft-kv. The leader's values apply on all nodes, except for the "
+             "gateway's keys. The first five keys and those of the gateway "
+             "exist in every program with declared services.",
     .count = SETTINGS_MAX,
     .keys = setting_keys};
 

@@ -48,15 +48,15 @@ setting_note(const char *name)
     }
     return service_settings_may_change(name)
                ? NULL
-               : "A new value counts from the next start on.";
+               : "A change takes effect at the next start.";
 }
 
 static const ScenarioManualSettings settings = {
     .program = "raft-kv",
     .about = "Keys of nodes.config for the program raft-kv, and for all other "
              "replicated services. In the configuration of seedbed-node(1) "
-             "they are written config.KEY. A running node takes new values "
-             "over, unless this page says otherwise.",
+             "they are written config.KEY. A running node applies changes, "
+             "unless the entry says otherwise.",
     .count = SERVICE_SETTINGS_KEYS,
     .keys = setting_keys,
     .note = setting_note};
