@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The parts that containers_plugin.c gives to the world. */
+/* The state and the parts that containers_plugin.c gives to the world. */
 #ifndef SEEDBED_CONTAINERS_H
 #define SEEDBED_CONTAINERS_H
 
 #include "sim/containers/exchange_log.h"
+#include "sim/containers/world_visit.h"
 #include "sim/engine/world_private.h"
 
 /* A node, as expect.back_within sees it. */
@@ -15,15 +16,42 @@ typedef struct WorldService {
     bool back;     /* the node has been seen to work after the faults */
 } WorldService;
 
+typedef struct WorldPluginState {
+    struct WorldVolumes *volumes; /* NULL: no volume is shared */
+    struct WorldSetup *setup;     /* NULL without the interface of Antithesis */
+    struct TemplateRounds *rounds; /* NULL without `setup` */
+    bool drew_early; /* the last step of a shared start has used the own seed */
+    WorldService *services; /* by host; NULL without expect.back_within */
+    GTree *points;  /* name -> WorldPoint; NULL unless they are listed */
+    GArray *places; /* of WorldPlace */
+    ExchangeLog *exchanges; /* NULL: requests are not read */
+    GHashTable *struck;     /* Active.serial -> the Exchange at its point */
+    SimTime read_at;        /* the time of the latest record of `exchanges` */
+    SimTime tests_ended_at; /* 0 until then, and without `exchanges` */
+    SimTime hosts_at;       /* when the latest EVENT_HOST happens */
+    uint64_t hosts_count;   /* orders the events of the kind EVENT_HOST */
+    bool holds_clients;     /* see world_visit_hold_clients() */
+    NodeId spared;          /* see world_visit_hold_all_but() */
+} WorldPluginState;
+
+/* Returns the request at the point of @active, or NULL. */
+static inline const Exchange *
+exchange_of(const World *world, const Active *active)
+{
+    return g_hash_table_lookup(world->plugin_state->struck,
+                               GUINT_TO_POINTER(active->serial));
+}
+
 /* Each adds its part, if the scenario needs it. */
 void world_setup_begin(World *world);
 void world_volumes_begin(World *world);
 void world_services_begin(World *world);
+void world_volumes_free(struct WorldVolumes *volumes);
 
 extern const struct CellKernelOps cell_kernel_ops;
 
 /* world_kernel_points.c */
-void world_points_tell(World *world);
+void world_points_tell(World *world, Active *changed);
 /* Lets the world note the points that nodes reach while random faults may
  * begin, since the last point of the plan. It does not change the run. */
 void world_points_collect(World *world);

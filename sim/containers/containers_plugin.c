@@ -79,8 +79,9 @@ static void
 end_silence(World *world, Active *active, Cell *cell)
 {
     tcp_cut_end_silence(cell, active->fault->number);
-    tcp_cut_end_silence(world->shared->cells[active->exchange->service],
-                        active->fault->number);
+    tcp_cut_end_silence(
+        world->shared->cells[exchange_of(world, active)->service],
+        active->fault->number);
 }
 
 static void
@@ -159,6 +160,10 @@ make(World *world)
                                   .socket_effect = tcp_socket_effect,
                                   .socket_input = tcp_socket_input};
 
+    world->plugin_state = g_new0(WorldPluginState, 1);
+    world->plugin_state->places =
+        g_array_sized_new(FALSE, FALSE, sizeof(WorldPlace), 1);
+    world->plugin_state->struck = g_hash_table_new(NULL, NULL);
     world->shared->flows = &flows;
     world->shared->kernels = &cell_kernel_ops;
     world_volumes_begin(world);
@@ -173,11 +178,27 @@ make(World *world)
     }
 }
 
+static void
+free_state(World *world)
+{
+    g_autofree WorldPluginState *self = world->plugin_state;
+
+    g_clear_pointer(&self->volumes, world_volumes_free);
+    g_clear_pointer(&self->exchanges, exchange_log_free);
+    g_clear_pointer(&self->points, g_tree_unref);
+    g_hash_table_unref(self->struck);
+    g_array_unref(self->places);
+    g_free(self->setup);
+    g_free(self->rounds);
+    g_free(self->services);
+}
+
 __attribute__((constructor)) static void
 plug_in(void)
 {
     world_plugin = (WorldPlugin){
         .make = make,
+        .free = free_state,
         .tell_points = world_points_tell,
         .list_places = world_requests_list_places,
         .replace_images = world_hosts_replace_next,
@@ -199,8 +220,7 @@ plug_in(void)
                                       .goes_on = keep_out},
             [FAULT_REPLACE] = {.hit = replace},
             [FAULT_REQUEST_DELAY] = {.begin = world_requests_apply,
-                                     .end = end_silence,
-                                     .waits = world_requests_hold_stream},
+                                     .end = end_silence},
             [FAULT_REQUEST_TWIN] = {.begin = world_requests_apply,
                                     .end = end_silence,
                                     .goes_on = world_requests_twin},

@@ -56,13 +56,14 @@ announce(World *world, const Record *record, NodeId id, bool runs)
 {
     const CellWorld *shared = world->shared;
 
-    world->hosts_at =
-        MAX(world->hosts_at, event_at(record->event) + world_lookahead(world));
+    world->plugin_state->hosts_at =
+        MAX(world->plugin_state->hosts_at,
+            event_at(record->event) + world_lookahead(world));
     for (NodeId to = 1; to <= shared->host_count; to++) {
         /* After the run, a visit may have taken one cell ahead. */
-        Event event =
-            event_key(MAX(world->hosts_at, shared->cells[to]->now + 1), to,
-                      EVENT_CLASS_WORLD, 0, world->hosts_count++, 2);
+        Event event = event_key(
+            MAX(world->plugin_state->hosts_at, shared->cells[to]->now + 1), to,
+            EVENT_CLASS_WORLD, 0, world->plugin_state->hosts_count++, 2);
 
         event.kind = EVENT_HOST;
         event.host.id = id;
@@ -100,7 +101,8 @@ static void
 advance_upgrades(World *world, const Record *record, bool works)
 {
     NodeId id = event_cell(record->event);
-    bool tells = world->services != NULL && world->services[id].owed;
+    bool tells = world->plugin_state->services != NULL &&
+                 world->plugin_state->services[id].owed;
 
     for (unsigned i = 0; i < world->plan->count; i++) {
         Active *active = &world->actives[i];

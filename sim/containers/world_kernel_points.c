@@ -28,7 +28,7 @@ typedef struct WorldPoint {
 
 /* Gives each host the patterns of the lines that watch it. */
 void
-world_points_tell(World *world)
+world_points_tell(World *world, Active *changed)
 {
     world_set_part(world, &world_points_part, true);
     for (NodeId id = 1; id <= world->shared->host_count; id++) {
@@ -55,6 +55,10 @@ world_points_tell(World *world)
                               ? g_intern_string(text->str)
                               : NULL;
     }
+    if (changed->watched != NULL &&
+        changed->fault->kind == FAULT_REQUEST_DELAY) {
+        world_requests_hold_stream(world, changed);
+    }
 }
 
 /* The line with this @number begins, unless another host was first. */
@@ -66,8 +70,8 @@ on_point(World *world, const Record *record, uint64_t number)
     SimTime at = MAX(world->point_at, now + world_lookahead(world));
 
     world->point_at = at;
-    if (world->points != NULL) {
-        g_tree_unref(world->points);
+    if (world->plugin_state->points != NULL) {
+        g_tree_unref(world->plugin_state->points);
         world_points_collect(world);
     }
     for (unsigned i = 0; i < world->plan->count; i++) {
@@ -126,24 +130,27 @@ list_point(World *world, const Record *record, const char *action, Slice text)
     WorldPoint *point;
     char *name;
 
-    if (world->points != NULL && world->exchanges != NULL &&
-        now > world->origin && (name = general_name(action, text)) != NULL) {
+    if (world->plugin_state->points != NULL &&
+        world->plugin_state->exchanges != NULL && now > world->origin &&
+        (name = general_name(action, text)) != NULL) {
         world_places_note(world, now, id, name);
         g_free(name);
     }
-    if (world->points == NULL || id > scenario->node_count ||
+    if (world->plugin_state->points == NULL || id > scenario->node_count ||
         now <= MAX(world->origin, world->point_at) || world->core != NULL ||
         at < scenario->fault_start || at >= scenario->fault_stop ||
         (name = general_name(action, text)) == NULL) {
         return;
     }
-    point = g_tree_lookup(world->points, name) ?: g_new0(WorldPoint, 1);
+    point = g_tree_lookup(world->plugin_state->points, name)
+                ?: g_new0(WorldPoint, 1);
     if (hash_pair(now, point->times) % (point->times + 1) == 0) {
         point->node = id;
         point->at = at;
     }
     if (point->times++ == 0) {
-        g_tree_insert(world->points, g_steal_pointer(&name), point);
+        g_tree_insert(world->plugin_state->points, g_steal_pointer(&name),
+                      point);
     }
     g_free(name);
 }
@@ -179,15 +186,17 @@ observe(World *world, const Record *record)
 void
 world_points_collect(World *world)
 {
-    world->points = g_tree_new_full(compare_text_keys, NULL, g_free, g_free);
+    world->plugin_state->points =
+        g_tree_new_full(compare_text_keys, NULL, g_free, g_free);
     world_set_part(world, &world_points_part, true);
 }
 
 void
 world_points_text(const World *world, char *text, size_t size)
 {
-    GTreeNode *node =
-        world->points != NULL ? g_tree_node_first(world->points) : NULL;
+    GTreeNode *node = world->plugin_state->points != NULL
+                          ? g_tree_node_first(world->plugin_state->points)
+                          : NULL;
 
     text[0] = '\0';
     for (size_t used = 0; node != NULL && used + 2 * NAME_SIZE_MAX < size;

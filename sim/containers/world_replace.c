@@ -11,9 +11,9 @@
 bool
 world_may_replace_plan(const World *world, SimTime now)
 {
-    return world->order_at == 0 && world->tests_ended_at == 0 &&
+    return world->order_at == 0 && world->plugin_state->tests_ended_at == 0 &&
            world->calm_at == SIM_NEVER &&
-           !(world->shares && world->drew_early) &&
+           !(world->shares && world->plugin_state->drew_early) &&
            ((world->guide == NULL && (!world->bursts.on || world->shares)) ||
             world_plan_time(world, now) <=
                 world->shared->scenario->fault_start);

@@ -52,6 +52,7 @@ static bool
 has_turn(const World *world, const Active *active, const Exchange *exchange)
 {
     const Active *last = active > world->actives ? active - 1 : NULL;
+    const Exchange *hit = last != NULL ? exchange_of(world, last) : NULL;
 
     return last == NULL || last->fault->kind != active->fault->kind ||
            last->fault->at != active->fault->at ||
@@ -59,8 +60,8 @@ has_turn(const World *world, const Active *active, const Exchange *exchange)
            g_strcmp0(last->fault->by, active->fault->by) != 0 ||
            g_strcmp0(last->fault->before, active->fault->before) != 0 ||
            g_strcmp0(last->fault->after, active->fault->after) != 0 ||
-           (last->exchange != NULL && last->exchange != exchange &&
-            (last->exchange->parent == NULL || exchange->parent != NULL));
+           (hit != NULL && hit != exchange &&
+            (hit->parent == NULL || exchange->parent != NULL));
 }
 
 static void
@@ -69,9 +70,10 @@ strike(World *world, unsigned line, Exchange *exchange, SimTime at)
     Active *active = &world->actives[line];
 
     world->point_at = at;
-    active->exchange = exchange;
+    g_hash_table_insert(world->plugin_state->struck,
+                        GUINT_TO_POINTER(active->serial), exchange);
     active->reached_by = exchange->caller;
-    active->reached_at = world->read_at;
+    active->reached_at = world->plugin_state->read_at;
     exchange->fault = active->fault->kind;
     exchange->fault_before = active->fault->before != NULL;
     world_strike_line(world, line, at);
@@ -81,8 +83,9 @@ void
 world_requests_hold_stream(World *world, Active *active)
 {
     unsigned line = (unsigned)(active - world->actives);
-    const GPtrArray *all =
-        world->exchanges != NULL ? world_requests_all(world) : NULL;
+    const GPtrArray *all = world->plugin_state->exchanges != NULL
+                               ? world_requests_all(world)
+                               : NULL;
 
     for (unsigned i = all != NULL ? all->len : 0; i-- > 0;) {
         Exchange *one = all->pdata[i];
@@ -108,22 +111,23 @@ static bool
 is_awaited(const World *world, const Active *active, const Exchange *one)
 {
     const GPtrArray *all = world_requests_all(world);
-    const Exchange *root = root_of(active->exchange);
+    const Exchange *root = root_of(exchange_of(world, active));
     unsigned next = root != NULL ? root->number : one->number;
 
     while (next < one->number && !((Exchange *)all->pdata[next])->resent) {
         next++;
     }
     return root != NULL && root->from.tap != 0 && next == one->number &&
-           (one->resent ||
-            (one == active->exchange && active->fault->after != NULL));
+           (one->resent || (one == exchange_of(world, active) &&
+                            active->fault->after != NULL));
 }
 
 static void
 on_news(void *data, ExchangeNews news, Exchange *exchange)
 {
     World *world = data;
-    SimTime at = MAX(world->point_at, world->read_at + world_lookahead(world));
+    SimTime at = MAX(world->point_at,
+                     world->plugin_state->read_at + world_lookahead(world));
 
     exchange->resent |= cell_sender(world->shared->cells[exchange->caller],
                                     exchange->link) != NULL;
@@ -150,12 +154,12 @@ on_news(void *data, ExchangeNews news, Exchange *exchange)
                    active->fault->kind == FAULT_REQUEST_OUTAGE &&
                    exchange->caller == active->reached_by &&
                    is_same_service(world, exchange->service,
-                                   active->exchange->service)) {
+                                   exchange_of(world, active)->service)) {
             world_continue_line(world, i, at);
         }
     }
     if (news == EXCHANGE_ANSWERS) {
-        world_bursts_aim(world,
+        world_bursts_aim(world, world->plugin_state->read_at,
                          exchange_log_failed(exchange) ? 0 : exchange->service,
                          exchange->role == READER_COMMITS &&
                              !(exchange->write ?: exchange)->idle,
@@ -166,14 +170,14 @@ on_news(void *data, ExchangeNews news, Exchange *exchange)
 const GPtrArray *
 world_requests_all(const World *world)
 {
-    g_assert(world->exchanges != NULL);
-    return exchange_log_all(world->exchanges);
+    g_assert(world->plugin_state->exchanges != NULL);
+    return exchange_log_all(world->plugin_state->exchanges);
 }
 
 void
 world_requests_twin(World *world, Active *active)
 {
-    const Exchange *root = root_of(active->exchange);
+    const Exchange *root = root_of(exchange_of(world, active));
     g_autoptr(GBytes) send =
         g_uri_unescape_bytes(active->fault->send ?: "", -1, NULL, NULL);
     Exchange like;
@@ -186,15 +190,16 @@ world_requests_twin(World *world, Active *active)
         like.request =
             slice_of(g_bytes_get_data(send, NULL), g_bytes_get_size(send));
     }
-    active->mattered |= world_sender_twin(
-        world, &like, root == active->exchange && active->fault->after != NULL);
+    active->mattered |= world_sender_twin(world, &like,
+                                          root == exchange_of(world, active) &&
+                                              active->fault->after != NULL);
 }
 
 void
 world_requests_apply(World *world, Active *active)
 {
     Cell *caller = world->shared->cells[active->reached_by];
-    const Exchange *exchange = active->exchange;
+    const Exchange *exchange = exchange_of(world, active);
 
     g_assert(exchange != NULL && exchange->caller == caller->id);
     if (active->fault->kind == FAULT_REQUEST_TWIN) {
@@ -237,16 +242,17 @@ world_requests_apply(World *world, Active *active)
 static bool
 lingers(World *world, SimTime now)
 {
-    world->tests_ended_at = world->tests_ended_at ?: now;
+    SimTime ended_at = world->plugin_state->tests_ended_at ?: now;
+
+    world->plugin_state->tests_ended_at = ended_at;
     for (unsigned i = 0; world->origin <= now && i < world->plan->count; i++) {
         const Active *active = &world->actives[i];
         SimTime at =
             MAX(world_line_at(world, active->fault), active->reached_at);
 
         if (plan_point_is_request(active->fault) &&
-            at <= world->tests_ended_at + (world->plan->count == 1
-                                               ? EXCHANGE_LOG_IDLE
-                                               : WORLD_REQUESTS_LATE) &&
+            at <= ended_at + (world->plan->count == 1 ? EXCHANGE_LOG_IDLE
+                                                      : WORLD_REQUESTS_LATE) &&
             now < at + active->fault->duration + AFTERMATH) {
             return true;
         }
@@ -268,14 +274,13 @@ add_place(World *world, WorldPlace place, const char *point)
     }
     g_strchomp(place.point);
     place.at = world_plan_time(world, place.at);
-    world->places = world->places ?: g_array_new(FALSE, FALSE, sizeof place);
-    g_array_append_val(world->places, place);
+    g_array_append_val(world->plugin_state->places, place);
 }
 
 void
 world_places_note(World *world, SimTime at, NodeId host, const char *point)
 {
-    if (world->places == NULL || world->places->len < WORLD_PLACES_MAX) {
+    if (world->plugin_state->places->len < WORLD_PLACES_MAX) {
         add_place(world, (WorldPlace){at, host, .before = true}, point);
         add_place(world, (WorldPlace){at, host, .before = false}, point);
     }
@@ -314,42 +319,38 @@ add_request(World *world, const Exchange *exchange)
 void
 world_requests_list_places(World *world, WorldPlaces *places)
 {
-    const GPtrArray *requests = world_requests_all(world);
+    WorldPluginState *self = world->plugin_state;
+    const GPtrArray *requests;
 
+    if (self->points == NULL || self->exchanges == NULL) {
+        return;
+    }
+    requests = world_requests_all(world);
     for (unsigned i = 0; i < MIN(requests->len, WORLD_PLACES_MAX / 2); i++) {
         add_request(world, requests->pdata[i]);
     }
-    if (world->places != NULL) {
-        g_array_sort(world->places, by_time); /* stable */
-        places->count = MIN(world->places->len, WORLD_PLACES_MAX);
-        memcpy(places->items, world->places->data,
-               places->count * sizeof(WorldPlace));
-    }
+    g_array_sort(self->places, by_time); /* stable */
+    places->count = MIN(self->places->len, WORLD_PLACES_MAX);
+    memcpy(places->items, self->places->data,
+           places->count * sizeof(WorldPlace));
 }
 
 static void
 observe(World *world, const Record *record)
 {
-    world->read_at = event_at(record->event);
-    exchange_log_observe(world->exchanges, record);
-}
-
-static void
-free_log(World *world)
-{
-    exchange_log_free(world->exchanges);
+    world->plugin_state->read_at = event_at(record->event);
+    exchange_log_observe(world->plugin_state->exchanges, record);
 }
 
 void
 world_requests_begin(World *world)
 {
     static const WorldPart part = {
-        .rank = 20, .observe = observe, .lingers = lingers, .free = free_log};
+        .rank = 20, .observe = observe, .lingers = lingers};
 
     world_set_part(world, &part, true);
     world_set_part(world, &world_points_part, true);
-    world->exchanges =
-        world->exchanges
-            ?: exchange_log_new(world->shared->scenario->node_count,
-                                world->shared->host_count, on_news, world);
+    world->plugin_state->exchanges =
+        exchange_log_new(world->shared->scenario->node_count,
+                         world->shared->host_count, on_news, world);
 }

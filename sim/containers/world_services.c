@@ -17,7 +17,7 @@ disturbed(World *world)
     for (NodeId id = 1;
          world->recovers_from == 0 && id <= world->shared->scenario->node_count;
          id++) {
-        WorldService *service = &world->services[id];
+        WorldService *service = &world->plugin_state->services[id];
 
         service->owed |= service->healthy ||
                          (service->listens &&
@@ -48,7 +48,7 @@ is_excused(const World *world)
 bool
 world_recovery_is_owed(const World *world)
 {
-    return world->services != NULL && !is_excused(world) &&
+    return world->plugin_state->services != NULL && !is_excused(world) &&
            !plan_point_has_requests(world->plan);
 }
 
@@ -62,7 +62,7 @@ static bool
 any_away(const World *world)
 {
     for (NodeId id = 1; id <= world->shared->scenario->node_count; id++) {
-        if (is_away(&world->services[id])) {
+        if (is_away(&world->plugin_state->services[id])) {
             return !is_excused(world);
         }
     }
@@ -83,7 +83,7 @@ begin(World *world, SimTime at)
     for (SimTime gone = SIM_US; gone < time;
          gone += CLAMP(gone / 2, LOOK_SOON, MAX(LOOK_SELDOM, time / 100))) {
         for (NodeId id = 1; id <= scenario->node_count; id++) {
-            if (is_away(&world->services[id])) {
+            if (is_away(&world->plugin_state->services[id])) {
                 world_orders_answer(world, id, at + gone, MAILBOX_ORDER_LOOK,
                                     at + gone);
             }
@@ -115,7 +115,8 @@ lacks_dependency(const World *world, NodeId id)
 
     for (unsigned i = 0; scenario_waits_at(scenario, own, i, &wait); i++) {
         for (unsigned k = 0; k < wait.group->count; k++) {
-            lacks |= is_away(&world->services[wait.group->first + k]);
+            lacks |=
+                is_away(&world->plugin_state->services[wait.group->first + k]);
         }
     }
     return lacks;
@@ -126,14 +127,15 @@ world_recovery_missed(const World *world, NodeId id)
 {
     g_assert(id >= 1 && id <= world->shared->scenario->node_count);
     return world->over && world->recovers_from != 0 &&
-           is_away(&world->services[id]) && !is_excused(world) &&
+           is_away(&world->plugin_state->services[id]) && !is_excused(world) &&
            !lacks_dependency(world, id);
 }
 
 static void
 observe(World *world, const Record *record)
 {
-    WorldService *service = &world->services[event_cell(record->event)];
+    WorldService *service =
+        &world->plugin_state->services[event_cell(record->event)];
     SimTime now = event_at(record->event);
     bool counts =
         world->recovers_from != 0 && now > world->recovers_from && !world->over;
@@ -173,7 +175,8 @@ world_services_begin(World *world)
                                    .disturbed = disturbed};
 
     if (world->shared->scenario->expect.back_within > 0) {
-        world->services = g_new0(WorldService, world->shared->host_count + 1);
+        world->plugin_state->services =
+            g_new0(WorldService, world->shared->host_count + 1);
         world_set_part(world, &part, true);
     }
 }

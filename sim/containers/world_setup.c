@@ -13,11 +13,11 @@
 
 typedef enum Stage { UNHEARD, WAITS, PREPARES, GATHERED, PREPARED } Stage;
 
-struct WorldSetup {
+typedef struct WorldSetup {
     bool complete;
     uint64_t draw; /* chooses the template in a Compose project; 0: not yet */
     uint8_t stages[NODE_ID_MAX + 1]; /* of clients */
-};
+} WorldSetup;
 
 static void
 answer(World *world, const Record *record, Stage from, Stage to, uint64_t order)
@@ -25,8 +25,8 @@ answer(World *world, const Record *record, Stage from, Stage to, uint64_t order)
     SimTime now = event_at(record->event);
 
     for (NodeId id = 1; id <= world->shared->host_count; id++) {
-        if (world->setup->stages[id] == from) {
-            world->setup->stages[id] = (uint8_t)to;
+        if (world->plugin_state->setup->stages[id] == from) {
+            world->plugin_state->setup->stages[id] = (uint8_t)to;
             world_orders_answer(world, id, now + world_lookahead(world), order,
                                 now);
         }
@@ -36,9 +36,10 @@ answer(World *world, const Record *record, Stage from, Stage to, uint64_t order)
 static void
 observe(World *world, const Record *record)
 {
-    WorldSetup *setup = world->setup;
+    WorldPluginState *self = world->plugin_state;
+    WorldSetup *setup = self->setup;
     uint8_t *stage = &setup->stages[event_cell(record->event)];
-    bool in_rounds = template_rounds_run(world->rounds);
+    bool in_rounds = template_rounds_run(self->rounds);
     bool changed = false, prepares = false;
 
     for (unsigned i = 0; record->input != NULL && i < record->fx->count; i++) {
@@ -60,11 +61,11 @@ observe(World *world, const Record *record)
         }
     }
     changed |=
-        template_rounds_observe(world->rounds, world, record, setup->complete);
+        template_rounds_observe(self->rounds, world, record, setup->complete);
     if (!changed) {
         return;
     }
-    in_rounds |= template_rounds_run(world->rounds);
+    in_rounds |= template_rounds_run(self->rounds);
     for (NodeId id = 1; id <= world->shared->host_count; id++) {
         if (setup->stages[id] != UNHEARD &&
             (in_rounds || id <= world->shared->scenario->node_count)) {
@@ -79,8 +80,8 @@ observe(World *world, const Record *record)
             world->shared->scenario->groups->command.like_docker &&
             memchr(setup->stages, WAITS, sizeof setup->stages) != NULL) {
             setup->draw = dice_u64(&record->input->dice, 1);
-            world->drew_early = world->shares && world->all_ready;
-            if (world->drew_early) {
+            self->drew_early = world->shares && world->all_ready;
+            if (self->drew_early) {
                 setup->draw =
                     streams_key(world->shared->own_seed, "template", 0, 0);
             }
@@ -105,7 +106,7 @@ static bool
 holds(const World *world)
 {
     const Scenario *scenario = world->shared->scenario;
-    const WorldSetup *setup = world->setup;
+    const WorldSetup *setup = world->plugin_state->setup;
 
     for (unsigned i = scenario->group_count; i < scenario->host_group_count;
          i++) {
@@ -121,26 +122,19 @@ holds(const World *world)
             }
         }
     }
-    return template_rounds_hold(world->rounds, scenario) ||
+    return template_rounds_hold(world->plugin_state->rounds, scenario) ||
            (scenario->antithesis != NULL && !setup->complete);
-}
-
-static void
-free_setup(World *world)
-{
-    g_free(world->setup);
-    g_free(world->rounds);
 }
 
 void
 world_setup_begin(World *world)
 {
     static const WorldPart part = {
-        .rank = 50, .observe = observe, .holds = holds, .free = free_setup};
+        .rank = 50, .observe = observe, .holds = holds};
 
     if (scenario_command_has_antithesis(world->shared->scenario)) {
-        world->setup = g_new0(WorldSetup, 1);
-        world->rounds = template_rounds_new();
+        world->plugin_state->setup = g_new0(WorldSetup, 1);
+        world->plugin_state->rounds = template_rounds_new();
         world_set_part(world, &part, true);
     }
 }

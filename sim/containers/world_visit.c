@@ -62,9 +62,9 @@ world_visit_next(WorldVisit *visit, SimTime until)
             continue;
         }
         visit->now = MAX(visit->now, event_at(&event));
-        if (cell == NULL &&
-            (event.kind != EVENT_FAULT ||
-             (event.line.reached_by != 0 && world->holds_clients))) {
+        if (cell == NULL && (event.kind != EVENT_FAULT ||
+                             (event.line.reached_by != 0 &&
+                              world->plugin_state->holds_clients))) {
             visit->event = event;
             world_handle(world, &visit->event, &visit->record);
             return &visit->record;
@@ -139,12 +139,15 @@ hold(World *world, bool held, NodeId spared)
 
     for (NodeId id = world->shared->scenario->node_count + 1;
          id <= world->shared->host_count; id++) {
-        world->shared->cells[id]->now = now;
-        cell_pause(world->shared->cells[id], held && id != spared, now);
+        Cell *cell = world->shared->cells[id];
+
+        cell->now = now;
+        cell->clock_held = held && id != spared;
+        cell_pause(cell, cell->clock_held, now);
     }
     world->now = now;
-    world->holds_clients = held;
-    world->spared = spared;
+    world->plugin_state->holds_clients = held;
+    world->plugin_state->spared = spared;
     world_state_recompute(world);
 }
 
@@ -163,13 +166,13 @@ world_visit_hold_all_but(World *world, NodeId spared)
 const GPtrArray *
 world_visit_remarks(const World *world)
 {
-    return exchange_log_remarks(world->exchanges);
+    return exchange_log_remarks(world->plugin_state->exchanges);
 }
 
 bool
 world_visit_is_open(const World *world, unsigned number)
 {
-    return exchange_log_is_open(world->exchanges,
+    return exchange_log_is_open(world->plugin_state->exchanges,
                                 world_requests_all(world)->pdata[number]);
 }
 
@@ -179,7 +182,8 @@ world_visit_suspend(World *world, bool suspended)
     SimTime now = world_visit_now(world);
 
     for (NodeId id = 1; id <= world->shared->host_count; id++) {
-        if (!world->shared->cells[id]->is_client || id == world->spared) {
+        if (!world->shared->cells[id]->is_client ||
+            id == world->plugin_state->spared) {
             world->shared->cells[id]->now = now;
             cell_pause(world->shared->cells[id], suspended, now);
         }

@@ -10,6 +10,13 @@
 
 typedef struct WorldVisit WorldVisit;
 
+/* A fault can wait for a request that comes this long after the tests. */
+#define WORLD_REQUESTS_LATE (3 * SIM_S)
+/* Returns the requests as exchange_log_all() does. The world reads them with
+ * EngineConfig.reads_requests, or if one is a point of the plan. That does not
+ * change the run. */
+const GPtrArray *world_requests_all(const World *world);
+
 /* Begins a visit of @host at @at, and boots its kernel if it is down. With
  * @alone, time passes only for @host; later visits must then be alone, too, and
  * of other hosts. The caller owns the result. */

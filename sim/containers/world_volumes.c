@@ -150,7 +150,7 @@ receive(WorldVolumes *volumes, NodeId host, Slice bytes)
 static void
 observe(World *world, const Record *record)
 {
-    WorldVolumes *volumes = world->volumes;
+    WorldVolumes *volumes = world->plugin_state->volumes;
     const CellWorld *shared = volumes->shared;
     NodeId id = event_cell(record->event);
 
@@ -185,11 +185,9 @@ observe(World *world, const Record *record)
     }
 }
 
-static void
-free_volumes(World *world)
+void
+world_volumes_free(WorldVolumes *volumes)
 {
-    WorldVolumes *volumes = world->volumes;
-
     for (unsigned i = 0; i < volumes->count; i++) {
         g_byte_array_unref(volumes->all[i].log);
         g_queue_clear(&volumes->all[i].writers);
@@ -206,10 +204,8 @@ free_volumes(World *world)
 void
 world_volumes_begin(World *world)
 {
-    static const WorldPart part = {.rank = 10,
-                                   .observe = observe,
-                                   .sees_skipped = true,
-                                   .free = free_volumes};
+    static const WorldPart part = {
+        .rank = 10, .observe = observe, .sees_skipped = true};
     const CellWorld *shared = world->shared;
     g_autoptr(GPtrArray) names = scenario_mounts_volumes(shared->scenario);
     WorldVolumes *volumes;
@@ -228,6 +224,7 @@ world_volumes_begin(World *world)
     for (NodeId host = 1; host <= shared->host_count; host++) {
         volumes->unsent[host] = g_byte_array_new();
     }
-    world->volumes = volumes;
+    world->plugin_state->volumes = volumes;
+    world->short_windows = true;
     world_set_part(world, &part, true);
 }

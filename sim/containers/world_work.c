@@ -40,10 +40,10 @@ world_work_is_unproven(const World *world, SimTime fault)
                          ? one->ended
                          : 0;
 
-        at =
-            MAX(at, world->shared->cells[one->service]->held_down
-                        ? SIM_NEVER
-                        : exchange_log_started(world->exchanges, one->service));
+        at = MAX(at, world->shared->cells[one->service]->held_down
+                         ? SIM_NEVER
+                         : exchange_log_started(world->plugin_state->exchanges,
+                                                one->service));
         trouble[one->caller] = MAX(trouble[one->caller], at);
     }
     for (unsigned i = all->len; i-- > 0;) {
@@ -131,5 +131,5 @@ world_work_missing(const World *world, WorldSpan has, WorldSpan lacks,
 unsigned
 world_work_connections(const World *world, SimTime before)
 {
-    return exchange_log_unclosed(world->exchanges, before);
+    return exchange_log_unclosed(world->plugin_state->exchanges, before);
 }

@@ -221,6 +221,7 @@ typedef struct Cell {
     bool held_down;     /* a crash, kill or stop is in force: no start */
     bool waits;         /* for other hosts, by the key `after`: no start */
     bool stopping;      /* the program was asked to stop */
+    bool clock_held;    /* its clock stands, though no fault says so */
     bool condemned; /* its disk lost data unnoticeably: never start it again */
     struct NodeInspector *inspector; /* of this incarnation, or NULL */
     CellProcesses processes;

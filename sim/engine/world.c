@@ -43,7 +43,6 @@ world_set_part(World *world, const WorldPart *part, bool wanted)
         memmove(at + 1, at, (size_t)(last - at) * sizeof(void *));
         *at = part;
     } else if (!wanted && *at == part) {
-        g_assert(part->free == NULL);
         memmove(at, at + 1, (size_t)(last - at) * sizeof(void *));
     }
 }
@@ -135,9 +134,6 @@ on_fault(World *world, unsigned index)
 
     if (!due && !active->begun && world_points_watch(world, active)) {
         active->begun = true;
-        if (world_plugin.kinds[fault->kind].waits != NULL) {
-            world_plugin.kinds[fault->kind].waits(world, active);
-        }
         return;
     }
     active->begun = true;
@@ -738,15 +734,11 @@ world_free(World *world)
     plan_free(world->plan);
     g_free(world->error);
     g_free(world->guide);
-    for (const WorldPart **at = world->parts; *at != NULL; at++) {
-        if ((*at)->free != NULL) {
-            (*at)->free(world);
-        }
+    if (world->plugin_state != NULL) {
+        world_plugin.free(world);
     }
-    g_clear_pointer(&world->points, g_tree_unref);
     g_free(world->waits);
     g_free(world->waiting);
-    g_free(world->services);
     g_clear_pointer(&world->quiets, g_array_unref);
     g_clear_pointer(&world->shared->ways, ways_free);
     g_free(world->core);
@@ -756,6 +748,5 @@ world_free(World *world)
     g_free(world->roles);
     g_array_free(world->facts, TRUE);
     g_ptr_array_free(world->texts, TRUE);
-    g_clear_pointer(&world->places, g_array_unref);
     g_free(world);
 }

@@ -45,13 +45,6 @@ const Fault *world_line_reached(const World *world, unsigned index,
  * was aimed, and no stall has begun. */
 char *world_plan_text(const World *world);
 
-/* A fault can wait for a request that comes this long after the tests. */
-#define WORLD_REQUESTS_LATE (3 * SIM_S)
-/* Returns the requests as exchange_log_all() does. The world reads them with
- * EngineConfig.reads_requests, or if one is a point of the plan. That does not
- * change the run. */
-const GPtrArray *world_requests_all(const World *world);
-
 /* Returns the moment from which the times of the plan count. That is 0 unless
  * faults.start is `ready`; then it is SIM_NEVER until all nodes are ready. */
 SimTime world_origin(const World *world);
@@ -78,8 +71,8 @@ bool world_handle(World *world, const Event *event, Record *record);
  * leads and which faults mattered, and fills in the statements of the
  * record. */
 void world_observe(World *world, Record *record);
-/* For a record after the end of the run, which no observer gets. The replicas
- * of shared volumes still need its changes. */
+/* For a record after the end of the run, which no observer gets. See
+ * WorldPart.sees_skipped. */
 void world_skip(World *world, const Record *record);
 
 /* Returns the least time that an event needs from one cell to another:

@@ -413,7 +413,7 @@ hurt_disk(World *world, const Fault *fault, Cell *cell)
 
 static const WorldKind kinds[FAULT_KIND_COUNT] = {
 #define KIND(name, hit, begin, end, cost)                                      \
-    [FAULT_##name] = {hit, begin, end, NULL, NULL},
+    [FAULT_##name] = {hit, begin, end, NULL},
 #include "sim/engine/world_kinds.def"
 #undef KIND
 };

@@ -192,11 +192,11 @@ add_aimed(World *world, NodeId id, SimTime now, SimTime length)
  * each service gets one of its own. The odds against it grow with each answer,
  * which suits tests of any length. */
 void
-world_bursts_aim(World *world, NodeId id, bool commits, bool of_tests)
+world_bursts_aim(World *world, SimTime now, NodeId id, bool commits,
+                 bool of_tests)
 {
     const Scenario *scenario = world->shared->scenario;
     WorldBursts *self = &world->bursts;
-    SimTime now = world->read_at;
     unsigned *odds;
 
     self->has_answers = true;

@@ -40,7 +40,7 @@ world_places_take(World *world, WorldPlaces *places)
                 strike_of(world, active);
         }
     }
-    if (world->points != NULL && world->exchanges != NULL) {
+    if (world->plugin_state != NULL) {
         world_plugin.list_places(world, places);
     }
 }

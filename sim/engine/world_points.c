@@ -30,7 +30,7 @@ world_points_watch(World *world, Active *active)
     }
     active->watched = g_steal_pointer(&watched);
     if (world->shared->scenario->expect.commands) {
-        world_plugin.tell_points(world);
+        world_plugin.tell_points(world, active);
     }
     return true;
 }
@@ -45,7 +45,7 @@ world_points_unwatch(World *world, Active *active)
     }
     g_clear_pointer(&active->watched, g_free);
     if (world->shared->scenario->expect.commands) {
-        world_plugin.tell_points(world);
+        world_plugin.tell_points(world, active);
     }
     return world_plan_time(world, world_line_at(world, active->fault)) >=
                stop ||

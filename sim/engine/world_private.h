@@ -36,7 +36,6 @@ typedef struct Active {
     uint8_t *watched;     /* the hosts at which it waits for a point, or NULL */
     NodeId reached_by;    /* the first host at its point, or 0 */
     SimTime reached_at;
-    const struct Exchange *exchange; /* the request at its point, or NULL */
     const char *hit; /* the function of a stall, interned; or NULL */
     WorldWaits waits;
     NodeId replaces; /* the node for which an upgrade of images waits, or 0 */
@@ -52,8 +51,6 @@ typedef struct WorldRole {
 } WorldRole;
 
 typedef struct WorldGuide WorldGuide;
-
-typedef struct WorldSetup WorldSetup;
 
 /* A time without faults, which a program has ordered. */
 typedef struct WorldQuiet {
@@ -89,7 +86,6 @@ typedef struct WorldPart {
     bool (*lingers)(World *world, SimTime now);
     /* A fault begins that disturbs the nodes. */
     void (*disturbed)(World *world);
-    void (*free)(World *world);
 } WorldPart;
 
 #define WORLD_PARTS_MAX 15u
@@ -99,18 +95,17 @@ typedef struct WorldKind {
     void (*hit)(World *world, Active *active, Cell *cell);
     void (*begin)(World *world, Active *active);
     void (*end)(World *world, Active *active, Cell *cell);
-    /* Only a plugin has these. The line has begun to wait for its point: */
-    void (*waits)(World *world, Active *active);
-    /* The time of world_continue_line() has come: */
+    /* Only a plugin has it. The time of world_continue_line() has come: */
     void (*goes_on)(World *world, Active *active);
 } WorldKind;
 
 /* What the world does only for Linux programs. */
 typedef struct WorldPlugin {
-    /* Adds the parts that the scenario needs. */
+    /* Sets World.plugin_state, and adds the parts that the scenario needs. */
     void (*make)(World *world);
-    /* Active.watched of a line has changed. */
-    void (*tell_points)(World *world);
+    void (*free)(World *world);
+    /* Active.watched of @active has changed. */
+    void (*tell_points)(World *world, Active *active);
     /* Fills in the items of @places. */
     void (*list_places)(World *world, WorldPlaces *places);
     /* Begins to replace the images of Active.queued, one by one. */
@@ -126,6 +121,7 @@ extern WorldPlugin world_plugin;
 
 struct World {
     CellWorld *shared;
+    struct WorldPluginState *plugin_state;       /* NULL without a plugin */
     const WorldPart *parts[WORLD_PARTS_MAX + 1]; /* by rank; then NULL */
     const Plan *given;
     Plan *plan; /* @given without its orders, then those of world_add_line() */
@@ -133,41 +129,26 @@ struct World {
     uint64_t obeyed_count; /* events of the kind EVENT_OBEYED */
     SimTime order_at;      /* when the last order takes effect */
     SimTime point_at;      /* when the fault of the last point begins, or 0 */
-    GTree *points;         /* name -> WorldPoint; NULL unless they are listed */
-    GArray *places;        /* of WorldPlace; NULL before the first */
     WorldJudge judge;      /* may be NULL */
     void *judge_user;
-    char *error;                  /* see world_error() */
-    struct WorldVolumes *volumes; /* NULL: no volume is shared */
-    WorldGuide *guide;            /* NULL: no faults are aimed */
-    Waits *waits;                 /* NULL: nothing waits any more */
-    bool *waiting;                /* by index in Scenario.hosts */
-    WorldSetup *setup;            /* NULL without the interface of Antithesis */
-    GArray *quiets; /* of WorldQuiet, in order; NULL before the first */
-    /* NULL without `setup`. */
-    struct TemplateRounds *rounds;
+    char *error;       /* see world_error() */
+    WorldGuide *guide; /* NULL: no faults are aimed */
+    Waits *waits;      /* NULL: nothing waits any more */
+    bool *waiting;     /* by index in Scenario.hosts */
+    GArray *quiets;    /* of WorldQuiet, in order; NULL before the first */
     bool all_ready;
-    bool holds_clients; /* see world_visit_hold_clients() */
-    NodeId spared;      /* see world_visit_hold_all_but() */
-    SimTime origin;     /* see world_origin() */
+    SimTime origin; /* see world_origin() */
     WorldBursts bursts;
-    bool shares;     /* a shared start waits for the clients */
-    bool stirred;    /* see shared_start_awaits_clients() */
-    bool drew_early; /* the last step of that start has used the own seed */
+    bool shares;           /* a shared start waits for the clients */
+    bool stirred;          /* see shared_start_awaits_clients() */
     unsigned held_traffic; /* of the record that ends this shared start */
     SimTime held_at;       /* the time of `held_traffic` */
-    struct WorldService *services; /* by host, for expect.back_within */
-    SimTime end;                   /* when the run ends; it may still move */
-    bool over;                     /* the run has reached `end` */
+    SimTime end;           /* when the run ends; it may still move */
+    bool over;             /* the run has reached `end` */
     SimTime calm_at;       /* no line begins from then on; or SIM_NEVER */
     SimTime recovers_from; /* when the wait for services began, or 0 */
     SimTime outage_time;   /* how long outages have extended the run */
     SimTime outage_end;    /* the planned end of the latest outage */
-    SimTime hosts_at;      /* when the latest EVENT_HOST happens */
-    uint64_t hosts_count;  /* orders the events of the kind EVENT_HOST */
-    struct ExchangeLog *exchanges; /* NULL: requests are not read */
-    SimTime read_at;               /* the time of their latest record */
-    SimTime tests_ended_at;        /* 0 until then, and without `exchanges` */
     Queue *queue;
     Statements *statements;
     uint64_t next_seq;
@@ -179,6 +160,7 @@ struct World {
     unsigned *still;    /* by node: pause lines in force */
     WorldRole *roles;   /* by node */
     SimTime lookahead;
+    bool short_windows;   /* a plugin answers records after network.floor */
     bool multi_hop;       /* ways_multi_hop() */
     bool follows_leader;  /* a rule of the network depends on the leader */
     NodeId rule_leader;   /* the leader for those rules, or 0 */
@@ -254,7 +236,8 @@ SimTime world_orders_grace(const World *world, SimTime at);
 /* world_bursts.c. Call the first function whenever World.given changes. */
 void world_bursts_begin(World *world);
 /* Host @id has answered a request. If the request has failed, @id is 0. */
-void world_bursts_aim(World *world, NodeId id, bool commits, bool of_tests);
+void world_bursts_aim(World *world, SimTime now, NodeId id, bool commits,
+                      bool of_tests);
 extern const WorldPart world_bursts_part;
 
 /* world_recovery.c */

@@ -32,8 +32,7 @@ recompute_node(World *world, Cell *cell)
     int64_t drift = world->drift_ppb[cell->id];
     SimTime slow = 0;
     bool full = false;
-    bool still =
-        world->holds_clients && cell->is_client && cell->id != world->spared;
+    bool still = cell->clock_held;
     bool lost_sync = false;
 
     for (unsigned i = 0; i < world->plan->count; i++) {
@@ -184,7 +183,7 @@ world_lookahead(const World *world)
 SimTime
 world_window(const World *world)
 {
-    return world->guide != NULL || world->volumes != NULL
+    return world->guide != NULL || world->short_windows
                ? world->shared->scenario->floor
                : world->lookahead;
 }

@@ -8,6 +8,7 @@
 
 #include "nodes/hash.h"
 #include "sim/commands/test_wording.h"
+#include "sim/containers/world_visit.h"
 #include "sim/requests/conversation.h"
 #include "sim/tries/plan/try_pairs.h"
 

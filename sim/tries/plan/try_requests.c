@@ -8,6 +8,7 @@
 
 #include "nodes/hash.h"
 #include "nodes/ports.h"
+#include "sim/containers/world_visit.h"
 #include "sim/linux_util/pattern.h"
 #include "sim/util/json_read.h"
 

@@ -3,6 +3,7 @@
  * plan of the try if @tried, else that of its reference. It completes @look,
  * and returns the time of the cut. */
 #include "sim/scenario/plan_read.h"
+#include "sim/containers/world_visit.h"
 #include "sim/scenario/scenario_container.h"
 #include "sim/scenario/scenario_experiments.h"
 #include "sim/tries/run/try_runs.h"

@@ -7,6 +7,7 @@
 
 #include "nodes/hash.h"
 #include "sim/containers/exchange_log.h"
+#include "sim/containers/world_visit.h"
 #include "sim/linux_util/pattern.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/stores/store_rows.h"
