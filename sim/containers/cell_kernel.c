@@ -23,7 +23,7 @@ send_signal(Cell *cell, CellProcesses processes)
     }
     cell->processes = processes;
     cell->paused = true;
-    cell->paused_datagrams = 0;
+    cell->plugin_state->paused_datagrams = 0;
     cell_emit(cell, cell->id, EVENT_CLASS_WORLD, cell->now + 1, cell_seq(cell),
               0, &event);
 }
@@ -59,24 +59,26 @@ on_halt(Cell *cell)
 static void
 renew(Cell *cell)
 {
+    CellPluginState *self = cell->plugin_state;
+
     g_assert(!cell_runs(cell));
     if (cell->hosts != NULL) {
         char *own = &cell->hosts[cell->id - 1];
 
-        *own = (char)((*own & ~MAILBOX_HOST_MOVES) | (int)cell->moves);
+        *own = (char)((*own & ~MAILBOX_HOST_MOVES) | (int)self->moves);
     }
-    if (cell->replaced && cell->up) {
+    if (self->replaced && cell->up) {
         tcp_kill(cell);
         cell_disk_abandon(cell);
         cell_stop_program(cell);
         disk_kill(cell->disk);
     }
-    if (cell->replaced && cell->stateless) {
+    if (self->replaced && self->stateless) {
         (void)disk_wipe(cell->disk);
     }
     cell->carrier->replacements +=
-        cell->replaced && cell->group->command.like_docker;
-    cell->replaced = false;
+        self->replaced && cell->group->command.like_docker;
+    self->replaced = false;
 }
 
 static void
@@ -99,7 +101,9 @@ drops(Cell *cell, Channel channel)
 {
     g_assert(cell->processes != CELL_PROCESSES_RUNNING);
     if (cell->processes == CELL_PROCESSES_PAUSED) {
-        return cell->paused_datagrams++ < cell->inbox_max ? NULL : "inbox full";
+        return cell->plugin_state->paused_datagrams++ < cell->inbox_max
+                   ? NULL
+                   : "inbox full";
     }
     return channel == CHANNEL_UDP || channel == CHANNEL_ETHERNET ? NULL
                                                                  : "node down";

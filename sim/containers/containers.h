@@ -16,6 +16,13 @@ typedef struct WorldService {
     bool back;     /* the node has been seen to work after the faults */
 } WorldService;
 
+typedef struct CellPluginState {
+    uint64_t paused_datagrams; /* arrived in this CELL_PROCESSES_PAUSED */
+    unsigned moves; /* its MAILBOX_HOST_MOVES from the next start on */
+    bool replaced;  /* the next start boots another container */
+    bool stateless; /* a new image gets an empty disk */
+} CellPluginState;
+
 typedef struct WorldPluginState {
     struct WorldVolumes *volumes; /* NULL: no volume is shared */
     struct WorldSetup *setup;     /* NULL without the interface of Antithesis */
@@ -24,14 +31,15 @@ typedef struct WorldPluginState {
     WorldService *services; /* by host; NULL without expect.back_within */
     GTree *points;  /* name -> WorldPoint; NULL unless they are listed */
     GArray *places; /* of WorldPlace */
-    ExchangeLog *exchanges; /* NULL: requests are not read */
-    GHashTable *struck;     /* Active.serial -> the Exchange at its point */
-    SimTime read_at;        /* the time of the latest record of `exchanges` */
-    SimTime tests_ended_at; /* 0 until then, and without `exchanges` */
-    SimTime hosts_at;       /* when the latest EVENT_HOST happens */
-    uint64_t hosts_count;   /* orders the events of the kind EVENT_HOST */
-    bool holds_clients;     /* see world_visit_hold_clients() */
-    NodeId spared;          /* see world_visit_hold_all_but() */
+    ExchangeLog *exchanges;  /* NULL: requests are not read */
+    GHashTable *struck;      /* Active.serial -> the Exchange at its point */
+    SimTime read_at;         /* the time of the latest record of `exchanges` */
+    SimTime tests_ended_at;  /* 0 until then, and without `exchanges` */
+    SimTime hosts_at;        /* when the latest EVENT_HOST happens */
+    uint64_t hosts_count;    /* orders the events of the kind EVENT_HOST */
+    bool holds_clients;      /* see world_visit_hold_clients() */
+    NodeId spared;           /* see world_visit_hold_all_but() */
+    CellPluginState cells[]; /* by host */
 } WorldPluginState;
 
 /* Returns the request at the point of @active, or NULL. */

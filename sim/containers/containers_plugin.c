@@ -19,8 +19,8 @@ leave_image(World *world, Cell *cell, const char *old)
 {
     const ScenarioCommand *command = &cell->group->command;
 
-    cell->replaced = true;
-    cell->stateless =
+    cell->plugin_state->replaced = true;
+    cell->plugin_state->stateless =
         !command->like_docker && !has_items(command->volumes) &&
         !has_items(command->copy) &&
         !has_items(image_get(old ?: command->image, NULL)->volumes);
@@ -47,8 +47,9 @@ move(World *world, G_GNUC_UNUSED Active *active, Cell *cell)
 static void
 replace(World *world, Active *active, Cell *cell)
 {
-    cell->replaced |= !cell->is_client && cell->group->command.like_docker &&
-                      cell->group->command.image != NULL;
+    cell->plugin_state->replaced |= !cell->is_client &&
+                                    cell->group->command.like_docker &&
+                                    cell->group->command.image != NULL;
     move(world, active, cell);
 }
 
@@ -159,11 +160,15 @@ make(World *world)
                                   .idle_note = tcp_idle_note,
                                   .socket_effect = tcp_socket_effect,
                                   .socket_input = tcp_socket_input};
+    unsigned hosts = world->shared->host_count;
+    WorldPluginState *self = world->plugin_state =
+        g_malloc0(sizeof *self + (hosts + 1) * sizeof *self->cells);
 
-    world->plugin_state = g_new0(WorldPluginState, 1);
-    world->plugin_state->places =
-        g_array_sized_new(FALSE, FALSE, sizeof(WorldPlace), 1);
-    world->plugin_state->struck = g_hash_table_new(NULL, NULL);
+    for (NodeId id = 1; id <= hosts; id++) {
+        world->shared->cells[id]->plugin_state = &self->cells[id];
+    }
+    self->places = g_array_sized_new(FALSE, FALSE, sizeof(WorldPlace), 1);
+    self->struck = g_hash_table_new(NULL, NULL);
     world->shared->flows = &flows;
     world->shared->kernels = &cell_kernel_ops;
     world_volumes_begin(world);

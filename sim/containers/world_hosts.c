@@ -46,7 +46,8 @@ world_hosts_move(const World *world, Cell *cell)
     if (!cell->is_client && scenario_command_of(scenario, cell->id) != NULL &&
         !scenario_addresses_at(scenario, cell->id, 0, &(ScenarioAddress){0}) &&
         !scenario_networks_lists(scenario, cell->id, SCENARIO_NETWORKS_HOST)) {
-        cell->moves = cell->moves % MAILBOX_HOST_MOVES + 1;
+        cell->plugin_state->moves =
+            cell->plugin_state->moves % MAILBOX_HOST_MOVES + 1;
     }
 }
 
@@ -67,7 +68,8 @@ announce(World *world, const Record *record, NodeId id, bool runs)
 
         event.kind = EVENT_HOST;
         event.host.id = id;
-        event.host.state = MAILBOX_HOST_LISTED | shared->cells[id]->moves |
+        event.host.state = MAILBOX_HOST_LISTED |
+                           shared->cells[id]->plugin_state->moves |
                            (runs ? 0u : MAILBOX_HOST_DOWN);
         if (to != id && shared->scenario->containers) {
             queue_push(world->queue, &event);

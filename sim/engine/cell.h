@@ -225,8 +225,8 @@ typedef struct Cell {
     bool condemned; /* its disk lost data unnoticeably: never start it again */
     struct NodeInspector *inspector; /* of this incarnation, or NULL */
     CellProcesses processes;
-    uint64_t paused_datagrams; /* arrived in this CELL_PROCESSES_PAUSED */
-    uint64_t memory_budget;    /* sent after each start; 0: none */
+    uint64_t memory_budget;               /* sent after each start; 0: none */
+    struct CellPluginState *plugin_state; /* borrowed; or NULL */
     CellWorld *world;
     Carrier *carrier;
     CarrierDeath *death;        /* owned; NULL until it fails */
@@ -302,9 +302,6 @@ typedef struct Cell {
 
     /* Mailbox.hosts as this cell knows it; NULL without network.containers. */
     char *hosts;
-    unsigned moves;        /* its MAILBOX_HOST_MOVES from the next start on */
-    bool replaced;         /* the next start boots another container */
-    bool stateless;        /* a new image gets an empty disk */
     uint64_t segment_size; /* of the fault segment; 0: none is in force */
     uint64_t cut_count;    /* writes that the fault segment has cut */
 
