@@ -6,7 +6,7 @@
 
 #include "sim/checks/checks.h"
 #include "sim/commands/crash_report.h"
-#include "sim/run/command_outcome.h"
+#include "sim/run/run_commands.h"
 
 /* The name of a PROPERTIES_SUITE that holds if a peer has caused a crash. It
  * has the g_str_hash() of the violation's name, the service and the peer. */

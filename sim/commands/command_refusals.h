@@ -6,7 +6,7 @@
 
 #include "nodes/effects.h"
 #include "sim/checks/checks.h"
-#include "sim/run/command_outcome.h"
+#include "sim/run/run_commands.h"
 
 /* All zero at first. */
 typedef struct CommandRefusals {

@@ -6,8 +6,8 @@
 #define SEEDBED_COMMAND_TESTS_H
 
 #include "sim/checks/checks.h"
+#include "sim/commands/command_outcome.h"
 #include "sim/commands/test_report.h"
-#include "sim/run/command_outcome.h"
 
 typedef struct CommandTests CommandTests;
 

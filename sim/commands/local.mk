@@ -4,6 +4,7 @@ libsim_a_SOURCES += %D%/command_checks.c %D%/command_checks.h
 libsim_a_SOURCES += %D%/command_container.c %D%/command_container.h
 libsim_a_SOURCES += %D%/command_history.c %D%/command_history.h
 libsim_a_SOURCES += %D%/command_image.c %D%/command_image.h
+libsim_a_SOURCES += %D%/command_outcome.h
 libsim_a_SOURCES += %D%/command_crashes.c %D%/command_crashes.h
 libsim_a_SOURCES += %D%/crash_report.c %D%/crash_report.h
 libsim_a_SOURCES += %D%/command_last_words.c %D%/command_last_words.h

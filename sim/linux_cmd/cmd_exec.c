@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "sim/cmd/command.h"
+#include "sim/commands/command_outcome.h"
 #include "sim/linux_cmd/exec_alone.h"
 #include "sim/linux_util/file_cache.h"
 #include "sim/run/run_interrupt.h"
@@ -71,10 +72,10 @@ folder_of(const Exec *exec, const char *last)
 static void
 print_refusals(const RunResult *result)
 {
-    if (result->commands.outside[0] != '\0') {
+    if (command_outcome(result)->outside[0] != '\0') {
         command_complain(VERB,
                          "a run has no internet, but the program asked for %s",
-                         result->commands.outside);
+                         command_outcome(result)->outside);
     }
     for (const CommandRefusal *row = result->refusals; row->host != 0; row++) {
         if (!row->is_connection) {
@@ -111,18 +112,19 @@ keep_failure(const Exec *exec, RunOptions options, const RunResult *first)
 static int
 judge(const Exec *exec, const RunOptions *options, const RunResult *result)
 {
-    int status = result->commands.status;
+    const CommandOutcome *outcome = command_outcome(result);
+    int status = outcome->status;
 
     if (result->interrupted) {
         command_complain(VERB, "interrupted");
         return RUN_INTERNAL;
     }
-    if (result->left_out[0] != '\0') {
-        command_complain(VERB, "%.*s", (int)strcspn(result->left_out, "\n"),
-                         result->left_out);
+    if (outcome->left_out[0] != '\0') {
+        command_complain(VERB, "%.*s", (int)strcspn(outcome->left_out, "\n"),
+                         outcome->left_out);
     }
-    if (result->commands.ended && status == 0) {
-        if (result->commands.tests_skipped > 0 && !exec->given.variables) {
+    if (outcome->ended && status == 0) {
+        if (outcome->tests_skipped > 0 && !exec->given.variables) {
             command_complain(VERB,
                              "tests were skipped; if they need a variable, "
                              "pass it with --env NAME");
@@ -130,7 +132,7 @@ judge(const Exec *exec, const RunOptions *options, const RunResult *result)
         return 0;
     }
     print_refusals(result);
-    if (!result->commands.ended && result->commands.is_late) {
+    if (!outcome->ended && outcome->is_late) {
         command_complain(VERB,
                          "the program has not ended after %.0f s of virtual "
                          "time; --set duration=TIME allows more",
@@ -138,7 +140,7 @@ judge(const Exec *exec, const RunOptions *options, const RunResult *result)
         keep_failure(exec, *options, result);
         return STATUS_ENDLESS;
     }
-    if (result->verdict == RUN_UNKNOWN || !result->commands.ended) {
+    if (result->verdict == RUN_UNKNOWN || !outcome->ended) {
         command_complain(VERB, "Seedbed cannot judge this run: %s",
                          result->verdict == RUN_UNKNOWN
                              ? result->unknown

@@ -6,7 +6,7 @@
 #define SEEDBED_LAST_WORDS_H
 
 #include "sim/engine/record.h"
-#include "sim/run/command_outcome.h"
+#include "sim/run/run_commands.h"
 
 typedef struct LastWords {
     NodeId host; /* 0: no program is followed */

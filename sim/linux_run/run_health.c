@@ -48,7 +48,7 @@ check(World *world, NodeId id, ImageHealth health, SimTime at)
 void
 run_health_check(World *world, const Scenario *scenario, RunResult *result)
 {
-    CommandOutcome *outcome = &result->commands;
+    CommandOutcome *outcome = (CommandOutcome *)result->plugin_state;
     unsigned unstarted = outcome->trouble_count;
     bool wanted = result->verdict == RUN_PASS;
 

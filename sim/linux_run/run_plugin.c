@@ -129,17 +129,21 @@ judge(RunObserver *observer, RunResult *result)
         world_requests_all(engine_world(observer->engine))->len <
             EXCHANGE_LOG_MAX / 2) {
         run_recovery_check(observer);
-        result->went_on = observer->went_on;
+        result->lacks_kept =
+            observer->went_on && node_files_are_kept(observer->scenario);
     }
 }
 
 static void
 omit(Checks *checks, RunResult *result)
 {
-    command_checks_outcome(checks, &result->commands);
-    for (unsigned i = 0; i < result->commands.trouble_count; i++) {
+    CommandOutcome *outcome = (CommandOutcome *)result->plugin_state;
+
+    command_checks_outcome(checks, outcome);
+    g_strlcpy(outcome->left_out, result->omitted, sizeof outcome->left_out);
+    for (unsigned i = 0; i < outcome->trouble_count; i++) {
         checks_omit(checks, COMMAND_CHECKS_NOT_STARTED,
-                    result->commands.troubles[i].text);
+                    outcome->troubles[i].text);
     }
 }
 
@@ -226,7 +230,7 @@ visit(const RunOptions *options, const Scenario *scenario, Engine *engine,
 {
     const char *kept = folder ?: options->keeps_in;
 
-    if (options->visit == NULL && kept != NULL && !result->went_on &&
+    if (options->visit == NULL && kept != NULL && !result->lacks_kept &&
         !node_files_keep(engine_leave(engine), scenario, result->virtual_ns,
                          kept, error)) {
         return false;
@@ -274,8 +278,7 @@ plug_in(void)
                                      .omit = omit,
                                      .explain = explain,
                                      .close = close_files,
-                                     .visit = visit,
-                                     .keeps_files = node_files_are_kept};
+                                     .visit = visit};
     static const RunHostFiles files = {.prepare = host_files_prepare,
                                        .watch = host_files_watch,
                                        .hash = host_files_hash,

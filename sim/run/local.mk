@@ -39,7 +39,7 @@ libsim_a_SOURCES += %D%/stall_output.c %D%/stall_output.h %D%/stall_talk.c %D%/s
 libsim_a_SOURCES += %D%/stored_code.c %D%/stored_code.h
 libsim_a_SOURCES += %D%/stored_files.c %D%/stored_files.h
 libsim_a_SOURCES += %D%/run_snapshots.h
-libsim_a_SOURCES += %D%/command_outcome.h
+libsim_a_SOURCES += %D%/run_commands.h
 libsim_a_SOURCES += %D%/run_host_files.h
 
 # They deal with the real machine.

@@ -303,9 +303,8 @@ keep_files(const RunBody *first, GError **error)
     g_autofree RunResult *result = NULL;
     RunOptions options;
 
-    if (first->folder == NULL || !first->result->went_on ||
-        first->result->interrupted ||
-        !run_observer_plugin->keeps_files(first->scenario)) {
+    if (first->folder == NULL || !first->result->lacks_kept ||
+        first->result->interrupted) {
         return true;
     }
     options = run_baseline_options(first->options);

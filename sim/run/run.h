@@ -14,7 +14,7 @@
 #include "sim/metrics/coverage.h"
 #include "sim/metrics/metrics.h"
 #include "sim/metrics/rare_facts.h"
-#include "sim/run/command_outcome.h"
+#include "sim/run/run_commands.h"
 #include "sim/run/known_failures.h"
 #include "sim/scenario/mutation.h"
 #include "sim/scenario/scenario_name.h"
@@ -250,6 +250,7 @@ typedef struct RunStall {
 #define RUN_FAILOVERS_MAX  64u
 #define RUN_OMITTED_SIZE   1024u
 #define RUN_IDLE_SIZE      192u
+#define RUN_PLUGIN_SIZE    (18u << 10)
 
 /* Plain data, because it is in memory shared with the child. */
 typedef struct RunResult {
@@ -306,16 +307,15 @@ typedef struct RunResult {
     char story[STORY_SIZE];   /* the summary in plain words */
     char crash[6144];         /* how and where a node crashed, or "" */
     bool interrupted;         /* see run_interrupt.h */
-    bool went_on;             /* checks have changed the world after its end */
+    bool lacks_kept; /* only a repetition can copy the files of `keep` */
     /* The real machine has ended a program, so the run need not repeat. */
     bool lost_process;
     /* A file that a Linux program opened, and that has changed; or "". */
     char changed_file[RUN_FILE_SIZE];
     char last_words[LAST_WORDS_SIZE]; /* only for a run with a folder */
     char omitted[RUN_OMITTED_SIZE];   /* see checks_omitted() */
-    char left_out[RUN_OMITTED_SIZE];  /* `omitted` without commands.troubles */
-    CommandOutcome commands;
-    char explanation[2048];    /* lines, see explanation.h */
+    uint64_t plugin_state[RUN_PLUGIN_SIZE / 8]; /* plain data of RunPlugin */
+    char explanation[2048];                     /* lines, see explanation.h */
     unsigned explaining_fault; /* the first fault that they name, or 0 */
     RunStall stall;
     CommandRefusal refusals[COMMAND_REFUSALS_SHOWN];

@@ -24,7 +24,7 @@ typedef struct RunPlugin {
                         GString *out);
     /* Comes before checks_finish(). */
     void (*judge)(RunObserver *observer, RunResult *result);
-    /* Tells the checks and @result what the run has left out. */
+    /* Tells the checks what the run has left out, besides RunResult.omitted. */
     void (*omit)(Checks *checks, RunResult *result);
     /* Comes after the verdict, and may let the engine go on. */
     void (*explain)(RunObserver *observer, RunResult *result);
@@ -35,8 +35,6 @@ typedef struct RunPlugin {
     bool (*visit)(const RunOptions *options, const Scenario *scenario,
                   Engine *engine, RunResult *result, const char *folder,
                   GError **error);
-    /* Returns true if `visit` copies files out of the nodes. */
-    bool (*keeps_files)(const Scenario *scenario);
 } RunPlugin;
 
 /* A plugin sets it before main(). May be NULL. */

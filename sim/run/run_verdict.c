@@ -310,11 +310,11 @@ tell_omitted(Checks *checks, RunResult *result)
     if (scenario_source_old_images != NULL) {
         checks_omit(checks, SCENARIO_SOURCE_OLD, scenario_source_old_images);
     }
-    copy_omitted(checks, result->left_out);
+    copy_omitted(checks, result->omitted);
     if (checks_expect(checks)->commands) {
         run_observer_plugin->omit(checks, result);
+        copy_omitted(checks, result->omitted);
     }
-    copy_omitted(checks, result->omitted);
 }
 
 static void

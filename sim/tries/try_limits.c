@@ -121,8 +121,8 @@ add_store(JsonArray *limits, JsonObject *unread, const TryRuns *runs,
 static void
 add_run(JsonArray *limits, const TryRuns *runs)
 {
-    const CommandOutcome *outcome = &runs->baseline.commands;
-    g_auto(GStrv) lines = g_strsplit(runs->baseline.left_out, "\n", -1);
+    const CommandOutcome *outcome = command_outcome(&runs->baseline);
+    g_auto(GStrv) lines = g_strsplit(outcome->left_out, "\n", -1);
     unsigned skipped = (unsigned)outcome->tests_skipped;
 
     if (outcome->tests_passed == 0 && runs->baseline.verdict == RUN_PASS) {
@@ -169,7 +169,7 @@ add_run(JsonArray *limits, const TryRuns *runs)
 static void
 add_hooks(JsonArray *limits, const TryRuns *runs)
 {
-    uint64_t passed = runs->baseline.commands.tests_passed;
+    uint64_t passed = command_outcome(&runs->baseline)->tests_passed;
     unsigned lost = (unsigned)MAX(runs->hooked->len,
                                   MAX(runs->passed_plain, passed) - passed);
     g_autoptr(GString) names = g_string_new(NULL);

@@ -184,7 +184,7 @@ baseline_text(const TryRuns *runs)
         own |= g_array_index(runs->requests, TryRequest, i).own;
     }
     json_text_number(json, "passed",
-                     (gint64)runs->baseline.commands.tests_passed);
+                     (gint64)command_outcome(&runs->baseline)->tests_passed);
     json_text_number(json, "failed", runs->red->len);
     json_text_member(json, "unknown", try_failures_obstacle(runs));
     json_text_member(json, "omitted", runs->baseline.omitted);

@@ -3,9 +3,9 @@
 #ifndef SEEDBED_TRY_REQUESTS_H
 #define SEEDBED_TRY_REQUESTS_H
 
+#include "sim/commands/command_outcome.h"
 #include "sim/containers/exchange_log.h"
 #include "sim/engine/world.h"
-#include "sim/run/command_outcome.h"
 
 #define TRY_REQUESTS_NONE UINT_MAX /* in place of an Exchange.number */
 /* Statements with which tests clean up. */

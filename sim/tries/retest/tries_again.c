@@ -525,7 +525,7 @@ judge_baseline(Retest *self)
     JsonNode *test =
                  json_read_item(json_read_member(self->finding, "tests"), 0),
              *one;
-    bool fewer = (int64_t)baseline->commands.tests_passed <
+    bool fewer = (int64_t)command_outcome(baseline)->tests_passed <
                  json_read_number(self->record, "passed");
     char kind[SIGNATURE_SIZE];
     Property property;

@@ -90,7 +90,7 @@ try_failures_compare(TryRuns *runs, TryRuns *plain)
             g_array_append_vals(runs->red, plain->red->data, plain->red->len);
         }
         runs->baseline.verdict = plain->baseline.verdict;
-        runs->passed_plain = plain->baseline.commands.tests_passed;
+        runs->passed_plain = command_outcome(&plain->baseline)->tests_passed;
     }
     try_runs_free(plain);
     return runs;
@@ -104,7 +104,7 @@ try_failures_obstacle(const TryRuns *runs)
     for (unsigned i = 0; i < runs->red->len; i++) {
         if (strcmp(g_array_index(runs->red, RunViolation, i).check,
                    PROPERTIES_TEST) != 0 ||
-            baseline->commands.tests_passed == 0) {
+            command_outcome(baseline)->tests_passed == 0) {
             return "the run fails without faults";
         }
     }

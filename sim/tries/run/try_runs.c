@@ -168,7 +168,7 @@ visit(const RunOptions *options, World *world, const RunResult *result)
     if (order.key == BASELINE_KEY) {
         GArray *requests =
             try_requests_list(world, runs->scenario, result->virtual_ns,
-                              &result->commands, runs->own, &seen->early);
+                              command_outcome(result), runs->own, &seen->early);
 
         try_routes_find(world_requests_all(world), requests);
         try_pairs_find(&arena, world_requests_all(world), requests, seen);
@@ -570,7 +570,7 @@ try_runs_new(const RunOptions *run, bool own, unsigned jobs, TryRunsGoOn go_on,
     runs->routine = try_requests_routine(runs->requests, false);
     runs->routine_was = try_requests_routine(runs->requests, true);
     for (size_t i = 0; i < runs->seen->n_notes; i++) {
-        runs->ends |= runs->baseline.commands.tests_passed > 0 &&
+        runs->ends |= command_outcome(&runs->baseline)->tests_passed > 0 &&
                       g_str_has_prefix(runs->seen->notes[i], "#ends ");
     }
     runs->base = SIM_NEVER;
