@@ -89,6 +89,9 @@ cell_handle(Cell *cell, const Event *event)
     }
     g_assert(event_cell(event) == cell->id);
     g_assert(event_at(event) >= cell->now);
+    g_assert(cell->up ? cell->powered && !cell->failed
+                      : cell->timers->len == 0 && cell->waiting->len == 0 &&
+                            cell->processes == CELL_PROCESSES_RUNNING);
     cell->now = event_at(event);
     if (RARE(cell->links.crowded)) {
         cell_links_trim(cell);

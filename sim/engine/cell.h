@@ -208,6 +208,11 @@ typedef struct CellOutput {
 typedef struct CellAhead CellAhead;
 typedef struct CellDownlink CellDownlink;
 
+/* Invariants, asserted by cell_handle() and cell_emit():
+ * - `now` never decreases, and each emitted event is later.
+ * - A cell that is `up` is `powered`, and has not `failed`.
+ * - Any other cell has no timers and no waiting effects, and its `processes`
+ *   are CELL_PROCESSES_RUNNING. */
 typedef struct Cell {
     NodeId id;
     bool is_client;

@@ -119,6 +119,12 @@ typedef struct WorldPlugin {
 /* A plugin fills it in before main(). Without one, it is all zeros. */
 extern WorldPlugin world_plugin;
 
+/* Invariants, asserted after each event of the world:
+ * - actives[i] belongs to line i of `plan`.
+ * - A line in force has begun and was applied, and watches no host. Only such a
+ *   line has a rule of the partition, or lasts for good.
+ * - `link_count` counts the LINK lines.
+ * - A cell is held down exactly while its count in `down` is above 0. */
 struct World {
     CellWorld *shared;
     struct WorldPluginState *plugin_state;       /* NULL without a plugin */

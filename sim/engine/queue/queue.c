@@ -70,6 +70,11 @@ typedef struct Rung {
     Bucket *buckets; /* BUCKETS_MAX, allocated when the rung is first used */
 } Rung;
 
+/* Invariants, asserted when a key moves:
+ * - The parts divide time: bottom_end <= top_start. Each rung ends where the
+ *   part above it continues.
+ * - Each key is within the times of its part. So the bottom has the earliest.
+ * - `count` is the number of pending events, also of those in trains. */
 struct Queue {
     SimTime top_start;
     SimTime bottom_end;
@@ -217,6 +222,7 @@ bottom_take(Queue *queue, Event *out)
     uint32_t next = (uint32_t)event->at;
 
     g_assert(queue->count > 0 && slot < queue->event_count);
+    g_assert(key.at < queue->bottom_end);
     if (from_run) {
         queue->run_head++;
         if (queue->run_head + PREFETCH_KEYS <= queue->run.count) {
@@ -318,6 +324,8 @@ refill(Queue *queue)
                      queue->bottom_end)) {
             continue;
         }
+        g_assert(queue->bottom_end <= queue->top_start);
+        g_assert(scratch->count > 0 && scratch->count <= queue->count);
         queue_keys_reserve(run, scratch->count);
         queue_key_sort(queue->events, scratch->items, scratch->count,
                        run->items);
@@ -351,6 +359,8 @@ rung_add(Queue *queue, const Key *keys, size_t count, SimTime end)
     Rung *rung = &queue->rungs[queue->rung_count++];
     uint64_t most = CLAMP(count / BUCKET_SHARE, 2, BUCKETS_MAX);
 
+    g_assert(end ==
+             (rung > queue->rungs ? rung[-1].current : queue->top_start));
     rung->start = first;
     rung->current = first;
     rung->end = end;
@@ -400,6 +410,7 @@ rung_push(Queue *queue, Rung *rung, Key key)
     Bucket *bucket = &rung->buckets[MIN(index, rung->bucket_count - 1u)];
     uint32_t within = bucket->count++ % CHUNK_KEYS;
 
+    g_assert(key.at >= rung->current && key.at < rung->end);
     if (G_UNLIKELY(within == 0)) {
         uint32_t chunk = chunk_new(queue);
 
