@@ -19,8 +19,8 @@ leave_image(World *world, Cell *cell, const char *old)
 {
     const ScenarioCommand *command = &cell->group->command;
 
-    cell->replaced = true;
-    cell->stateless =
+    cell->plugin_state->replaced = true;
+    cell->plugin_state->stateless =
         !command->like_docker && !has_items(command->volumes) &&
         !has_items(command->copy) &&
         !has_items(image_get(old ?: command->image, NULL)->volumes);
@@ -47,8 +47,9 @@ move(World *world, G_GNUC_UNUSED Active *active, Cell *cell)
 static void
 replace(World *world, Active *active, Cell *cell)
 {
-    cell->replaced |= !cell->is_client && cell->group->command.like_docker &&
-                      cell->group->command.image != NULL;
+    cell->plugin_state->replaced |= !cell->is_client &&
+                                    cell->group->command.like_docker &&
+                                    cell->group->command.image != NULL;
     move(world, active, cell);
 }
 
@@ -79,8 +80,9 @@ static void
 end_silence(World *world, Active *active, Cell *cell)
 {
     tcp_cut_end_silence(cell, active->fault->number);
-    tcp_cut_end_silence(world->shared->cells[active->exchange->service],
-                        active->fault->number);
+    tcp_cut_end_silence(
+        world->shared->cells[exchange_of(world, active)->service],
+        active->fault->number);
 }
 
 static void
@@ -158,7 +160,15 @@ make(World *world)
                                   .idle_note = tcp_idle_note,
                                   .socket_effect = tcp_socket_effect,
                                   .socket_input = tcp_socket_input};
+    unsigned hosts = world->shared->host_count;
+    WorldPluginState *self = world->plugin_state =
+        g_malloc0(sizeof *self + (hosts + 1) * sizeof *self->cells);
 
+    for (NodeId id = 1; id <= hosts; id++) {
+        world->shared->cells[id]->plugin_state = &self->cells[id];
+    }
+    self->places = g_array_sized_new(FALSE, FALSE, sizeof(WorldPlace), 1);
+    self->struck = g_hash_table_new(NULL, NULL);
     world->shared->flows = &flows;
     world->shared->kernels = &cell_kernel_ops;
     world_volumes_begin(world);
@@ -173,11 +183,27 @@ make(World *world)
     }
 }
 
+static void
+free_state(World *world)
+{
+    g_autofree WorldPluginState *self = world->plugin_state;
+
+    g_clear_pointer(&self->volumes, world_volumes_free);
+    g_clear_pointer(&self->exchanges, exchange_log_free);
+    g_clear_pointer(&self->points, g_tree_unref);
+    g_hash_table_unref(self->struck);
+    g_array_unref(self->places);
+    g_free(self->setup);
+    g_free(self->rounds);
+    g_free(self->services);
+}
+
 __attribute__((constructor)) static void
 plug_in(void)
 {
     world_plugin = (WorldPlugin){
         .make = make,
+        .free = free_state,
         .tell_points = world_points_tell,
         .list_places = world_requests_list_places,
         .replace_images = world_hosts_replace_next,
@@ -199,8 +225,7 @@ plug_in(void)
                                       .goes_on = keep_out},
             [FAULT_REPLACE] = {.hit = replace},
             [FAULT_REQUEST_DELAY] = {.begin = world_requests_apply,
-                                     .end = end_silence,
-                                     .waits = world_requests_hold_stream},
+                                     .end = end_silence},
             [FAULT_REQUEST_TWIN] = {.begin = world_requests_apply,
                                     .end = end_silence,
                                     .goes_on = world_requests_twin},

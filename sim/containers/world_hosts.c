@@ -46,7 +46,8 @@ world_hosts_move(const World *world, Cell *cell)
     if (!cell->is_client && scenario_command_of(scenario, cell->id) != NULL &&
         !scenario_addresses_at(scenario, cell->id, 0, &(ScenarioAddress){0}) &&
         !scenario_networks_lists(scenario, cell->id, SCENARIO_NETWORKS_HOST)) {
-        cell->moves = cell->moves % MAILBOX_HOST_MOVES + 1;
+        cell->plugin_state->moves =
+            cell->plugin_state->moves % MAILBOX_HOST_MOVES + 1;
     }
 }
 
@@ -56,17 +57,19 @@ announce(World *world, const Record *record, NodeId id, bool runs)
 {
     const CellWorld *shared = world->shared;
 
-    world->hosts_at =
-        MAX(world->hosts_at, event_at(record->event) + world_lookahead(world));
+    world->plugin_state->hosts_at =
+        MAX(world->plugin_state->hosts_at,
+            event_at(record->event) + world_lookahead(world));
     for (NodeId to = 1; to <= shared->host_count; to++) {
         /* After the run, a visit may have taken one cell ahead. */
-        Event event =
-            event_key(MAX(world->hosts_at, shared->cells[to]->now + 1), to,
-                      EVENT_CLASS_WORLD, 0, world->hosts_count++, 2);
+        Event event = event_key(
+            MAX(world->plugin_state->hosts_at, shared->cells[to]->now + 1), to,
+            EVENT_CLASS_WORLD, 0, world->plugin_state->hosts_count++, 2);
 
         event.kind = EVENT_HOST;
         event.host.id = id;
-        event.host.state = MAILBOX_HOST_LISTED | shared->cells[id]->moves |
+        event.host.state = MAILBOX_HOST_LISTED |
+                           shared->cells[id]->plugin_state->moves |
                            (runs ? 0u : MAILBOX_HOST_DOWN);
         if (to != id && shared->scenario->containers) {
             queue_push(world->queue, &event);
@@ -100,7 +103,8 @@ static void
 advance_upgrades(World *world, const Record *record, bool works)
 {
     NodeId id = event_cell(record->event);
-    bool tells = world->services != NULL && world->services[id].owed;
+    bool tells = world->plugin_state->services != NULL &&
+                 world->plugin_state->services[id].owed;
 
     for (unsigned i = 0; i < world->plan->count; i++) {
         Active *active = &world->actives[i];

@@ -208,6 +208,11 @@ typedef struct CellOutput {
 typedef struct CellAhead CellAhead;
 typedef struct CellDownlink CellDownlink;
 
+/* Invariants, asserted by cell_handle() and cell_emit():
+ * - `now` never decreases, and each emitted event is later.
+ * - A cell that is `up` is `powered`, and has not `failed`.
+ * - Any other cell has no timers and no waiting effects, and its `processes`
+ *   are CELL_PROCESSES_RUNNING. */
 typedef struct Cell {
     NodeId id;
     bool is_client;
@@ -221,11 +226,12 @@ typedef struct Cell {
     bool held_down;     /* a crash, kill or stop is in force: no start */
     bool waits;         /* for other hosts, by the key `after`: no start */
     bool stopping;      /* the program was asked to stop */
+    bool clock_held;    /* its clock stands, though no fault says so */
     bool condemned; /* its disk lost data unnoticeably: never start it again */
     struct NodeInspector *inspector; /* of this incarnation, or NULL */
     CellProcesses processes;
-    uint64_t paused_datagrams; /* arrived in this CELL_PROCESSES_PAUSED */
-    uint64_t memory_budget;    /* sent after each start; 0: none */
+    uint64_t memory_budget;               /* sent after each start; 0: none */
+    struct CellPluginState *plugin_state; /* borrowed; or NULL */
     CellWorld *world;
     Carrier *carrier;
     CarrierDeath *death;        /* owned; NULL until it fails */
@@ -301,9 +307,6 @@ typedef struct Cell {
 
     /* Mailbox.hosts as this cell knows it; NULL without network.containers. */
     char *hosts;
-    unsigned moves;        /* its MAILBOX_HOST_MOVES from the next start on */
-    bool replaced;         /* the next start boots another container */
-    bool stateless;        /* a new image gets an empty disk */
     uint64_t segment_size; /* of the fault segment; 0: none is in force */
     uint64_t cut_count;    /* writes that the fault segment has cut */
 
