@@ -48,7 +48,7 @@ BANNING = -include $(top_srcdir)/nodes/banned.h
 HOST_FILES =
 nodes/%.o netmodel/%.o sim/%.o: BANNED = $(BANNING)
 nodes/host/%.o nodes/live/%.o nodes/services/kv/tool/%.o sim/cmd/%.o: BANNED =
-nodes/membership/tool/%.o sim/linux_cmd/%.o sim/test_cmd/%.o: BANNED =
+nodes/membership/tool/%.o sim/linux/verbs/%.o sim/seedbed_test/verbs/%.o: BANNED =
 
 # Optimised across files: the layers, in fat objects, and the programs that
 # run them for long. Tests are linked quickly, with the objects' machine code.
@@ -75,7 +75,7 @@ LEVEL_nodes = -O1 -g
 LEVEL_sim = -O1 -g1
 LEVEL_cold = -O0 -g
 COLD = tests/% proto/% sim/cmd/% sim/nights/% sim/report/% sim/search/% \
-	sim/sweep/% sim/linux_cmd/% sim/test_cmd/%
+	sim/sweep/% sim/linux/verbs/% sim/seedbed_test/verbs/%
 if SANITIZE
 if !FUZZ
 # With sanitizers, clang's -O1 takes almost three times as long as -O0. So only

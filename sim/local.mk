@@ -28,25 +28,8 @@ include sim/search/local.mk
 include sim/cmd/local.mk
 
 if LINUX
-# Linux programs, with images and Compose.
-include sim/linux_util/local.mk
-include sim/image/local.mk
-include sim/compose/local.mk
-include sim/hooks/local.mk
 include sim/linux/local.mk
-include sim/linux_carrier/local.mk
-include sim/requests/local.mk
-include sim/containers/local.mk
-include sim/commands/local.mk
-include sim/linux_run/local.mk
-include sim/linux_cmd/local.mk
-
-# `seedbed test`.
-include sim/stores/local.mk
-include sim/stacks/local.mk
-include sim/tries/local.mk
-include sim/findings/local.mk
-include sim/test_cmd/local.mk
+include sim/seedbed_test/local.mk
 endif
 
 # What a model built out of tree includes. Installed headers are where they are

@@ -12,7 +12,7 @@
 #define HOST_FILES_FOLDER "declared"
 #define NODE_FILES_FOLDER "kept"
 
-/* sim/linux_run/host_files.h describes the functions. */
+/* sim/linux/run/host_files.h describes the functions. */
 typedef struct RunHostFiles {
     /* They keep the files the same for all runs of a verb, until `release`: */
     uint64_t (*prepare)(const Scenario *scenario);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A point is an action and a pattern. sim/linux/kernel/point.c knows the system
- * calls of each action. */
+/* A point is an action and a pattern. sim/linux/kernel/calls/point.c knows the
+ * system calls of each action. */
 #include "sim/scenario/plan_point.h"
 
 #include <errno.h>

@@ -11,7 +11,7 @@
 #define SCENARIO_FOUND_TEST                                                    \
     "%s: found a result of `seedbed test`, " SCENARIO_NEEDS_LINUX
 
-/* Makes scenarios of Compose projects. The headers of sim/compose
+/* Makes scenarios of Compose projects. The headers of sim/linux/compose
  * describe the functions. */
 typedef struct ScenarioTranslator {
     YamlTree *(*translate)(const YamlTree *tree, const char *path,

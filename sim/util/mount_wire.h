@@ -2,9 +2,9 @@
 /* What the simulator and a kernel tell each other about mounts.
  *
  * Each kernel keeps a replica of the shared volumes that it mounts
- * (sim/linux/files/replica.h). For each volume, the world keeps the log of all
- * changes, and lets one kernel write at a time
- * (sim/containers/world_volumes.c). */
+ * (sim/linux/kernel/files/replica.h). For each volume, the world keeps the log
+ * of all changes, and lets one kernel write at a time
+ * (sim/linux/containers/world_volumes.c). */
 #ifndef SEEDBED_MOUNT_WIRE_H
 #define SEEDBED_MOUNT_WIRE_H
 

@@ -95,7 +95,8 @@ measure_growth(BenchReport *report)
 
     for (unsigned i = 0; i < 4; i++) {
         g_autofree char *command = g_strdup_printf(
-            "\"$S\" test '%s/tests/sim/tries/long.yaml' -q -j1 --repeat 0 "
+            "\"$S\" test '%s/tests/sim/seedbed_test/tries/long.yaml' -q -j1 "
+            "--repeat 0 "
             "--record /dev/null --restart --out out --for %s --set "
             "clients.0.variables.MORE=%u >&2 || [ $? -le 2 ]",
             BENCH_SOURCE_TOP, i % 2 ? "1h" : "1ms", i / 2 ? 10000u : 1000u);

@@ -7,7 +7,7 @@ use strict;
 use warnings;
 
 local $/;
-@ARGV = ('docs/test/troubleshooting.md', glob 'sim/*/*.[ch] sim/*/*/*.[ch]');
+@ARGV = ('docs/test/troubleshooting.md', glob 'sim/{*,*/*,*/*/*}/*.[ch]');
 my @parts = map { split / \.\.\. / } scalar(<>) =~ /^\| `([^`]+)`/gm;
 my $source = join('', <>) =~ s/"\s*\n\s*"//gr;
 my @missing = grep { index($source, $_) < 0 } @parts;

@@ -5,7 +5,7 @@
 # with that table must get. After "no t_NAME", it must get none.
 set -eu
 . "${srcdir:-.}/tests/frameworks/common.sh"
-make -s -C "$build" tests/sim/tries/ask_stacks tests/sim/tries/seedbed-linux
+make -s -C "$build" tests/sim/seedbed_test/tries/ask_stacks tests/sim/seedbed_test/tries/seedbed-linux
 cp -R "$srcdir/tests/frameworks/stacks" app
 chmod -R u+w app
 need_debian curl
@@ -18,7 +18,7 @@ check() {
     sed -i /lend:/d s.yaml
     sed -i "/^clients:/i\\    - {name: api, count: 1, copy: [app], share: [${3:-}], command: 'cd app; $2'}" s.yaml
     sed -i "/^clients:/i\\    - {name: web, count: 1, command: python3 -m http.server 8080}" s.yaml
-    "$build/tests/sim/tries/ask_stacks" s.yaml '^POST.*\bt_' >found ||
+    "$build/tests/sim/seedbed_test/tries/ask_stacks" s.yaml '^POST.*\bt_' >found ||
         fail "$1: $(tail -1 found; "$seedbed" run s.yaml --out run; tail -40 run/output.txt)"
     for table in $tables; do
         wanted=$(grep -n "at $table\$" "app/$1" | sed "s,:.*,),; s,^, (app/$1:,")

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "nodes/hash.h"
-#include "sim/requests/conversation.h"
+#include "sim/linux/requests/conversation.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -11,9 +11,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/image/image_cache.h"
-#include "sim/image/image_index.h"
-#include "sim/image/image_layer.h"
+#include "sim/linux/image/image_cache.h"
+#include "sim/linux/image/image_index.h"
+#include "sim/linux/image/image_layer.h"
 #include "sim/util/scratch.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

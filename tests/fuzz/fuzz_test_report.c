@@ -3,11 +3,11 @@
  * Each test that is found must give one line of JSON. */
 #include <string.h>
 
-#include "sim/commands/commands_companion.h"
-#include "sim/commands/crash_report.h"
-#include "sim/commands/test_junit.h"
-#include "sim/commands/test_output.h"
-#include "sim/commands/test_wording.h"
+#include "sim/linux/verdicts/commands_companion.h"
+#include "sim/linux/verdicts/crash_report.h"
+#include "sim/linux/verdicts/test_junit.h"
+#include "sim/linux/verdicts/test_output.h"
+#include "sim/linux/verdicts/test_wording.h"
 #include "sim/util/json_read.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -44,7 +44,7 @@ in_all_shells() {
 accepts() {
     verb=$1
     shift
-    own=$(cd "$srcdir" && echo sim/*cmd/"cmd_$(echo "$verb" | sed s/sbatch-more/sweep/).c")
+    own=$(cd "$srcdir" && find sim -name "cmd_$(echo "$verb" | sed s/sbatch-more/sweep/).c")
     for option in $({ tables "$own" && echo "$shared"; } | sort -u); do
         "$seedbed" "$@" "--$option" 1 --last-word 2>said </dev/null || :
         read -r line <said
@@ -64,7 +64,7 @@ accepts() {
 export SEEDBED_SCENARIOS="$scenarios"
 shared=$(cd "$srcdir" && find sim/cmd nodes/connect -name '*.c' ! -name 'cmd_*' |
     while read -r file; do tables "$file"; done
-    sed -nE 's/^    \{"([a-z-]+)", ".*/\1/p' sim/compose/compose_options.c)
+    sed -nE 's/^    \{"([a-z-]+)", ".*/\1/p' sim/linux/compose/compose_options.c)
 for verb in $("$seedbed" --help-all | sed -n 's/^  \([a-z]*\)  .*/\1/p'); do
     [ "$verb" = sbatch ] || accepts "$verb" "$verb"
 done

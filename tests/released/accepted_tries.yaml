@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Entries that accept a finding of `seedbed test`, in the words of the release that `reason` names. Never change those words.
-# `name` begins with a try of tests/sim/tries/labels.txt. Pairs of texts may follow; the second replaces the first in its evidence.
+# `name` begins with a try of tests/sim/seedbed_test/tries/labels.txt. Pairs of texts may follow; the second replaces the first in its evidence.
 # An entry whose reason is "new" must not accept its try.
 
 # 37f04878 had no routes. These follow from its rules.

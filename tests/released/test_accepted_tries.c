@@ -6,10 +6,10 @@
 
 #include "nodes/tables/message_json.h"
 #include "sim/run/known_failures.h"
+#include "sim/seedbed_test/tries/judge/try_rules.h"
+#include "sim/seedbed_test/tries/try_rows.h"
 #include "sim/sweep/database/results_known.h"
 #include "sim/sweep/database/results_private.h"
-#include "sim/tries/judge/try_rules.h"
-#include "sim/tries/try_rows.h"
 #include "sim/util/json_read.h"
 
 static Arena arena;
@@ -112,8 +112,9 @@ main(void)
     int failed;
 
     arena_init(&arena);
-    labels = lines_of("sim/tries/labels.txt"); /* the first is a comment */
-    records = lines_of("sim/tries/evidence.jsonl");
+    labels = lines_of(
+        "sim/seedbed_test/tries/labels.txt"); /* the first is a comment */
+    records = lines_of("sim/seedbed_test/tries/evidence.jsonl");
     g_assert(g_strv_length(labels) == g_strv_length(records) + 1);
     (void)known_failures_load(path, NULL, &known, &error);
     g_assert_no_error(error);

@@ -19,17 +19,17 @@ tests_of() {
     *.md) return 0 ;;
     .ci/*) pattern=style/ ;;
     plots/wireshark/*) pattern=sim/capture/ ;;
-    plots/* | sim/findings/*) pattern=sim/report/ ;;
+    plots/* | sim/seedbed_test/findings/*) pattern=sim/report/ ;;
     sim/companion/*) pattern=sim/protocols/ ;;
-    sim/commands/*) pattern='sim/(protocols/|linux/test_command)' ;;
-    sim/compose/*) pattern=sim/scenario/ ;;
-    sim/linux_carrier/*) pattern=sim/carriers/ ;;
-    sim/linux_cmd/* | sim/test_cmd/*) pattern='sim/(cmd|nights)/' ;;
-    sim/linux_run/*) pattern=sim/run/ ;;
-    sim/linux_util/*) pattern=sim/util/ ;;
-    sim/containers/*) pattern='sim/(engine/|.*compose)' ;;
-    sim/hooks/* | sim/stacks/*) pattern=sim/tries/ ;;
-    sim/image/*) pattern='sim/.*(image|compose)' ;;
+    sim/linux/verdicts/*) pattern='sim/(protocols/|linux/test_command)' ;;
+    sim/linux/compose/*) pattern=sim/scenario/ ;;
+    sim/linux/carrier/*) pattern=sim/carriers/ ;;
+    sim/linux/verbs/* | sim/seedbed_test/verbs/*) pattern='sim/(cmd|nights)/' ;;
+    sim/linux/run/*) pattern=sim/run/ ;;
+    sim/linux/util/*) pattern=sim/util/ ;;
+    sim/linux/containers/*) pattern='sim/(engine/|.*compose)' ;;
+    sim/linux/hooks/* | sim/seedbed_test/stacks/*) pattern=sim/seedbed_test/tries/ ;;
+    sim/linux/image/*) pattern='sim/.*(image|compose)' ;;
     *)
         # The nearest folder with tests. Of a whole layer, only its own tests.
         while folder=${folder%/*} && [[ $folder == */*/* ]]; do

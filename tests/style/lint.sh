@@ -66,7 +66,7 @@ judge_lua() {
 
 judge_python() {
     sources -name '*.py' | xargs -r pyflakes3 2>&1
-    sources \( -path 'sim/hooks/*.py' -o -path 'docs/*.py' \) | xargs -r mypy --strict --no-error-summary \
+    sources \( -path 'sim/linux/hooks/*.py' -o -path 'docs/*.py' \) | xargs -r mypy --strict --no-error-summary \
         --show-column-numbers --ignore-missing-imports --cache-dir /dev/null 2>&1
 }
 
@@ -93,7 +93,7 @@ judge_javascript() {
 judge_hook() {
     local file said
 
-    for file in $(sources -path "sim/hooks/*.$1"); do
+    for file in $(sources -path "sim/linux/hooks/*.$1"); do
         said=$("${@:2}" "$file" 2>&1) || grep -F "$file:" <<<"$said" ||
             echo "$file:1:1: error: $2 fails: ${said//$'\n'/ }"
     done

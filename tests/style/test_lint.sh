@@ -34,10 +34,10 @@ printf '#!/bin/sh\ncd /tmp || exit\n' >"$work/tree/tests/good.sh"
 echo 'sleep("1 s")' >"$work/tree/tests/good.lua"
 expect 0 'lint: no mistakes'
 
-mkdir -p "$work/tree/sim/hooks"
-echo 'count: int = ""' >"$work/tree/sim/hooks/bad.py"
-expect 1 'sim/hooks/bad.py:1:*Incompatible types*lint: 1 mistakes'
-rm "$work/tree/sim/hooks/bad.py"
+mkdir -p "$work/tree/sim/linux/hooks"
+echo 'count: int = ""' >"$work/tree/sim/linux/hooks/bad.py"
+expect 1 'sim/linux/hooks/bad.py:1:*Incompatible types*lint: 1 mistakes'
+rm "$work/tree/sim/linux/hooks/bad.py"
 
 echo 'const unused = document.titel;' >"$work/tree/tests/bad.js"
 expect 1 "tests/bad.js:1:25:*'titel'*no-unused-vars*lint: 2 mistakes"

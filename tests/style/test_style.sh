@@ -82,14 +82,14 @@ END
 for line in 'proto/x.h nodes/a.h' 'nodes/x.h netmodel/a.h' \
     'nodes/y.h sim/a.h' 'netmodel/x.h sim/a.h' 'sim/x.h tests/a.h' \
     'sim/util/x.h sim/engine/a.h' 'sim/y.h sim/util/a.h' \
-    'sim/cmd/x.h sim/linux_util/a.h' 'sim/engine/x.def sim/linux/a.h' \
-    'sim/linux_cmd/x.h sim/stores/a.h'; do
+    'sim/cmd/x.h sim/linux/util/a.h' 'sim/engine/x.def sim/linux/a.h' \
+    'sim/linux/verbs/x.h sim/seedbed_test/stores/a.h'; do
     expect "${line% *}" "${line% *}:2: found ${line#* }, which is to the right" <<END
 $spdx
 #include "${line#* }"
 END
 done
-expect sim/test_cmd/last.h '' < <(echo "$spdx" && printf '#include "sim/%s/a.h"\n' cmd linux_run)
+expect sim/seedbed_test/verbs/last.h '' < <(echo "$spdx" && printf '#include "sim/%s/a.h"\n' cmd linux_run)
 expect sim/stray/x.h 'sim/stray/x.h:1: found a folder that sim/local.mk lacks' <<<"$spdx"
 expect nodes/z.h 'found nodes/host/ring.h in a step program' <<END
 $spdx
@@ -240,15 +240,15 @@ report $? "a cycle of folders is not noticed"
 
 # The core calls an addition without its header, also through a weak name.
 cp "$top/sim/local.mk" "$work/tree/sim"
-mkdir -p "$work"/{tree,built}/sim/image
-echo 'int image_x;' >"$work/tree/sim/image/image.c"
+mkdir -p "$work"/{tree,built}/sim/linux/image
+echo 'int image_x;' >"$work/tree/sim/linux/image/image.c"
 for weak in '' '__attribute__((weak))'; do
     echo "extern int image_x $weak; int *pool_x = &image_x;" >"$work/tree/sim/util/pool.c"
-    for stem in sim/image/image sim/util/pool; do
+    for stem in sim/linux/image/image sim/util/pool; do
         $compiler -c -o "$work/built/$stem.o" "$work/tree/$stem.c"
     done
     "$top/tests/style/check_style.sh" "$work/tree" "$work/built" 2>&1 |
-        grep -q '^sim/util/pool.c:1: found image_x of sim/image, which is to the right'
+        grep -q '^sim/util/pool.c:1: found image_x of sim/linux/image, which is to the right'
     report $? "a name of a later layer is not noticed: $weak"
 done
 

@@ -1,57 +1,48 @@
 # SPDX-License-Identifier: Apache-2.0
-seedbed_linux_SOURCES += %D%/areas.c %D%/areas.h
-seedbed_linux_SOURCES += %D%/burst.c %D%/burst.h
-seedbed_linux_SOURCES += %D%/call_filter.c %D%/call_filter.h
-seedbed_linux_SOURCES += %D%/call_site.c %D%/call_site.h
-seedbed_linux_SOURCES += %D%/code_copy.c %D%/code_copy.h
-seedbed_linux_SOURCES += %D%/code_pages.c %D%/code_pages.h
-seedbed_linux_SOURCES += %D%/code_watch.c %D%/code_watch.h
-seedbed_linux_SOURCES += %D%/cpu_model.c %D%/cpu_model.h
-seedbed_linux_SOURCES += %D%/counted_code.c %D%/counted_code.h
-seedbed_linux_SOURCES += %D%/delivery.c %D%/delivery.h
-seedbed_linux_SOURCES += %D%/emulation.c %D%/emulation.h
-seedbed_linux_SOURCES += %D%/hook_files.c %D%/hook_files.h
-seedbed_linux_SOURCES += %D%/inspect.c %D%/inspect.h
-seedbed_linux_SOURCES += %D%/instruction.c %D%/instruction.h
-seedbed_linux_SOURCES += %D%/ipc.c %D%/ipc.h
-seedbed_linux_SOURCES += %D%/life.c %D%/life.h
-seedbed_linux_SOURCES += %D%/loader.c %D%/loader.h
-seedbed_linux_SOURCES += %D%/loop_proof.c %D%/loop_proof.h
-seedbed_linux_SOURCES += %D%/machine_facts.c %D%/machine_facts.h
-seedbed_linux_SOURCES += %D%/pidfd.c %D%/pidfd.h
-seedbed_linux_SOURCES += %D%/mappings.c %D%/mappings.h
-seedbed_linux_SOURCES += %D%/host_check.c %D%/host_check.h
-seedbed_linux_SOURCES += %D%/memory_limit.c %D%/memory_limit.h
-seedbed_linux_SOURCES += %D%/point.c %D%/point.h
-seedbed_linux_SOURCES += %D%/polling.c %D%/polling.h
-seedbed_linux_SOURCES += %D%/program_call.c %D%/program_call.h
-seedbed_linux_SOURCES += %D%/runtime_stack.c %D%/runtime_stack.h
-seedbed_linux_SOURCES += %D%/semaphores.c %D%/semaphores.h
-seedbed_linux_SOURCES += %D%/stall.c %D%/stall.h
-seedbed_linux_SOURCES += %D%/starve.c %D%/starve.h
-seedbed_linux_SOURCES += %D%/store_watch.c %D%/store_watch.h
-seedbed_linux_SOURCES += %D%/strace.c %D%/strace.h
-seedbed_linux_SOURCES += %D%/sys_credentials.c %D%/sys_credentials.h
-seedbed_linux_SOURCES += %D%/timer.c %D%/timer.h
-seedbed_linux_SOURCES += %D%/trap.c %D%/trap.h
-seedbed_linux_SOURCES += %D%/vdso.c %D%/vdso.h
-seedbed_linux_SOURCES += %D%/sys_clock.c %D%/sys_clock.h
-seedbed_linux_SOURCES += %D%/wait_list.c %D%/wait_list.h
-seedbed_linux_SOURCES += %D%/yield_point.c %D%/yield_point.h
-seedbed_linux_SOURCES += %D%/sys_aio.c
-seedbed_linux_SOURCES += %D%/sys_clone.c
-seedbed_linux_SOURCES += %D%/sys_epoll.c
-seedbed_linux_SOURCES += %D%/sys_facts.c
-seedbed_linux_SOURCES += %D%/sys_futex.c
-seedbed_linux_SOURCES += %D%/sys_memory.c
-seedbed_linux_SOURCES += %D%/sys_pipe.c
-seedbed_linux_SOURCES += %D%/sys_placement.c
-seedbed_linux_SOURCES += %D%/sys_poll.c
-seedbed_linux_SOURCES += %D%/sys_process.c
-seedbed_linux_SOURCES += %D%/sys_scheduling.c
-seedbed_linux_SOURCES += %D%/sys_ptrace.c %D%/sys_ptrace.h
-seedbed_linux_SOURCES += %D%/sys_shm.c
-seedbed_linux_SOURCES += %D%/sys_signal.c
-seedbed_linux_SOURCES += %D%/sys_time.c %D%/sys_time.h
+# The kernel for Linux programs. It has no C library, so it takes none of the
+# flags of the other programs. Its folders may include those before them.
 
-EXTRA_DIST += %D%/README.md
+EXTRA_DIST += %D%/compiled_python.h %D%/go_cache.h %D%/mailbox.h %D%/opcode.h \
+	%D%/README.md
+EXTRA_DIST += %D%/stack_wire.h %D%/tap_wire.h %D%/withheld.h
+EXTRA_DIST += %D%/settings.def
+seedbed_linux_SOURCES =
+include %D%/base/local.mk
+include %D%/files/local.mk
+include %D%/network/local.mk
+include %D%/calls/local.mk
+include %D%/proc/local.mk
+include %D%/supervisor/local.mk
+include %D%/boot/local.mk
+
+# The names of all errors, for traces.
+CLEANFILES += linux_errors.def
+linux_errors.def:
+	$(AM_V_GEN)printf '#include <%s>\n' asm/errno.h | \
+	  $(CC) -E -dM - | LC_ALL=C sort | sed -n \
+	  -e 's/^#define \(E[A-Z0-9]*\) [0-9]*$$/ERROR_NAME(\1)/p' >$@
+%D%/calls/strace.$(OBJEXT): linux_errors.def
+
+# The files of sim/linux/hooks, for the assembler.
+CLEANFILES += hook_files.inc
+hook_files.inc: $(HOOK_FILES) $(HOOK_BUILT) sim/linux/hooks/local.mk
+	$(AM_V_GEN)for file in $(filter-out %.mk,$^); do \
+	  printf '.asciz "%s"; .long 2f - 1f; 1: .incbin "%s"; 2:\n' \
+	    "$${file##*/}" "$$file"; done >$@
+%D%/calls/hook_files.$(OBJEXT): hook_files.inc
+%D%/calls/hook_files.$(OBJEXT): export CCACHE_DISABLE = 1
+
+if LINUX_PROGRAMS
+pkglibexec_PROGRAMS += seedbed-linux
+EXTRA_seedbed_DEPENDENCIES += seedbed-linux
+endif
+%D%/%.o: AM_CPPFLAGS = -D_GNU_SOURCE -I$(top_srcdir) -I$(top_builddir)
+%D%/%.o: AM_CFLAGS = -std=gnu11 $(WARN_CFLAGS)
+%D%/%.o: override CPPFLAGS = -U_FORTIFY_SOURCE
+%D%/%.o: override CFLAGS = -O2 -g -fPIE -fvisibility=hidden -ffreestanding \
+	-fno-stack-protector -fno-strict-aliasing -fcf-protection=none \
+	-mgeneral-regs-only -ffile-prefix-map=$(top_srcdir)/=
+seedbed_linux_LINK = $(CC) -static -nostdlib -Wl,--no-relax \
+	-Wl,-Ttext-segment=0x7ef000000000 -Wl,-z,noexecstack -Wl,-z,norelro \
+	-Wl,--build-id -o $@
+seedbed_linux_LDADD =

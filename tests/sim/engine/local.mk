@@ -16,11 +16,8 @@ SLOW_TESTS += %D%/test_client_faults.sh
 SLOW_TESTS += %D%/test_guided.sh
 SLOW_TESTS += %D%/test_guided_linux.sh
 SLOW_TESTS += %D%/test_large.sh
-SLOW_TESTS += %D%/test_points.sh
 SLOW_TESTS += %D%/test_orders.sh
 SLOW_TESTS += %D%/test_capacity.sh
-SLOW_TESTS += %D%/test_sender.sh
-check_PROGRAMS += %D%/sender
 SLOW_TESTS += %D%/test_upgrade_fault.sh
 
 TEST_MODULES += %D%/orderer.so

@@ -73,7 +73,7 @@ says 'client 2 at 3.000 s: a thread is stuck in a loop'
 run 0 "timeout 2 sh -c 'while :; do :; done'; true"
 
 gcc -O1 -D_GNU_SOURCE -I"$srcdir" -o lengths "$srcdir/tests/sim/linux/loops/lengths.c" \
-    "$srcdir/sim/linux/kernel/instruction.c" -lZydis
+    "$srcdir/sim/linux/kernel/calls/instruction.c" -lZydis
 expect 0 ./lengths
 
 run 0 'bin/loops poll clock'

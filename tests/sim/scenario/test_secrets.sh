@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Results for others have no secret, and a replay takes them from variables.
 set -eu
-. "${srcdir:-.}/tests/sim/scenario/containers.sh"
+. "${srcdir:-.}/tests/sim/linux/compose/containers.sh"
 
 mkdir shop && cd shop
 printf 'MAIL=zebra1mail2code\n' >.env

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/linux/kernel/instruction.h"
+#include "sim/linux/kernel/calls/instruction.h"
 
 int
 main(void)

@@ -1,0 +1,158 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A lack of progress makes the verdict unknown, never violated. */
+#include "sim/linux/verdicts/command_progress.h"
+
+#include "sim/checks/after_faults.h"
+#include "sim/linux/verdicts/command_checks.h"
+#include "sim/linux/verdicts/command_last_words.h"
+#include "sim/linux/verdicts/command_waits.h"
+#include "sim/scenario/scenario_command.h"
+
+static void
+doubt_unfinished(CommandChecks *self, NodeId id)
+{
+    const CommandHost *host = &self->hosts[id];
+    g_autofree char *name = command_state_name(self, id);
+    g_autofree char *why = g_strdup_printf(
+        "the command of %s has not finished: it %s; %s, or declare it as "
+        "background work",
+        name, !host->begun ? "has not begun" : host->state ?: "still runs",
+        !host->begun          ? "let it start before the end"
+        : host->state != NULL ? "let it go on"
+                              : after_faults_advice(self->faults_in_force));
+
+    if (host->begun && host->state == NULL) {
+        after_faults_judge(self->checks, id, host->began,
+                           host->line_count > 0
+                               ? command_last_words_latest(host)
+                               : "it has printed nothing");
+    }
+    checks_doubt(self->checks, why);
+    command_last_words_note(self, id);
+}
+
+/* This is no verdict: a pattern may fit only one node or the first start. */
+static void
+note_unready(CommandChecks *self, NodeId id)
+{
+    const CommandHost *host = &self->hosts[id];
+    const ScenarioCommand *command =
+        scenario_command_of(checks_scenario(self->checks), id);
+    SimTime calm_at = MAX(host->starts.began, self->fault_at);
+
+    if (self->ready > 0 && !waits_goes_without(self->waits, id) &&
+        command != NULL && scenario_command_gets_ready(command) &&
+        !command->job && host->state == NULL &&
+        host->starts.ready_at == SIM_NEVER && calm_at != SIM_NEVER &&
+        checks_now(self->checks) > calm_at + 2 * self->ready_at + SIM_S) {
+        g_autofree char *name = command_state_name(self, id);
+        g_autofree char *text = g_strdup_printf(
+            "%s has not become ready since its last start", name);
+
+        checks_tell_idle(self->checks, text);
+    }
+}
+
+void
+command_progress_judge_starts(CommandChecks *self)
+{
+    for (NodeId id = 1; id <= self->host_count; id++) {
+        CommandHost *host = &self->hosts[id];
+        g_autofree char *name = NULL, *why = NULL;
+        SimTime since;
+
+        note_unready(self, id);
+        command_starts_stop(&host->starts, checks_now(self->checks));
+        since = command_starts_fail(&host->starts, self->fault_at);
+        if (host->failed || since == SIM_NEVER ||
+            waits_is_failing(self->waits, id)) {
+            continue;
+        }
+        name = command_state_name(self, id);
+        why = g_strdup_printf("%s has failed at every start since %.3f s: %s",
+                              name, (double)since / 1e9, host->error);
+        if (checks_whole(self->checks)) {
+            checks_doubt(self->checks, why);
+        }
+        if (!waits_goes_without(self->waits, id)) {
+            command_state_note_unstarted(self, id,
+                                         g_strdelimit(why, "\n", ' '));
+        }
+        g_string_prepend(self->last_words, host->error_words);
+        return;
+    }
+}
+
+/* A pattern that never matches is probably wrong, or the servers never came
+ * up. */
+static void
+judge_patterns(CommandChecks *self, const ScenarioGroup *group)
+{
+    bool ready = !scenario_command_gets_ready(&group->command);
+    bool led = group->command.log[SCENARIO_LOG_LEADER] == NULL;
+
+    for (NodeId id = group->first; id < group->first + group->count; id++) {
+        ready |=
+            self->hosts[id].was_ready || waits_goes_without(self->waits, id);
+    }
+    for (NodeId id = 1; id <= checks_node_count(self->checks); id++) {
+        led |= self->hosts[id].has_led;
+    }
+    if (!ready && scenario_command_health(&group->command).command != NULL) {
+        g_autoptr(GString) why = g_string_new("no node became ready");
+
+        command_waits_doubt(self, why, group->first, SCENARIO_STAGE_READY);
+    } else if (!ready) {
+        g_autofree char *why = g_strdup_printf(
+            "no node became ready: no line matches %slog.ready; compare the "
+            "pattern with what the nodes printed",
+            group->path);
+
+        checks_doubt(self->checks, why);
+        command_last_words_note(self, group->first);
+    }
+    if (!led && !group->outside) {
+        checks_tell_idle(self->checks, "no line matches log.leader");
+    }
+}
+
+void
+command_progress_judge_end(CommandChecks *self)
+{
+    const Scenario *scenario = checks_scenario(self->checks);
+    const ClientGroup *group;
+
+    for (unsigned i = 0; i < scenario->group_count; i++) {
+        judge_patterns(self, &scenario->groups[i]);
+    }
+    for (NodeId id = scenario->node_count + 1;
+         (group = scenario_client_group(scenario, id)) != NULL; id++) {
+        if (group->command.text != NULL && !group->background &&
+            !self->hosts[id].finished) {
+            doubt_unfinished(self, id);
+        }
+    }
+}
+
+NodeId
+command_progress_suspect(const Checks *checks, const char *check, NodeId node,
+                         bool *hangs)
+{
+    const CommandChecks *self = checks_family(checks, &command_checks_family);
+    NodeId id = check != NULL ? node : self->first_failed;
+
+    id = id <= self->host_count ? id : 0;
+    *hangs =
+        id != 0 && (g_strcmp0(check, "after-faults") == 0 ||
+                    g_strcmp0(check, "service-back") == 0 ||
+                    (id == self->first_failed && self->hosts[id].begun &&
+                     !self->hosts[id].finished && !self->hosts[id].failed));
+    /* A node that fails at every start has no violation. */
+    for (NodeId other = 1; id == 0 && other <= self->host_count; other++) {
+        id = self->hosts[other].starts.failures > 0 &&
+                     !waits_is_failing(self->waits, other)
+                 ? other
+                 : 0;
+    }
+    return id;
+}
