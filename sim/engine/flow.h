@@ -66,8 +66,7 @@ typedef struct FlowSyn {
     PortsOpening opening;
 } FlowSyn;
 
-/* The rules of flows. sim/linux/containers/tcp_flow.h describes the functions.
- */
+/* The rules of flows. tcp_flow.h describes the functions. */
 typedef struct FlowOps {
     Flow *(*make)(const Cell *cell, LinkId link);
     void (*push)(Cell *cell, StreamEnd *end);

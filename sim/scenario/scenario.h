@@ -68,16 +68,15 @@ typedef struct ScenarioHook {
 /* The key `command` and those that go with it, see scenario_command.h. Members
  * whose keys are missing are NULL or 0. */
 typedef struct ScenarioCommand {
-    char *text;       /* for /bin/sh -c, or words (command_words.h) */
-    char *exec;       /* of a client: runs beside `text`, and ends it */
-    char **lend;      /* absolute paths of the host, ended by NULL */
-    char *entrypoint; /* always words */
-    char *image,
-        *workdir;    /* `image` is a reference of sim/linux/image/image.h */
-    bool init;       /* the command is not process 1 of its image */
-    char *build;     /* how the user makes `image` */
-    char **volumes;  /* paths in the machine, ended by NULL */
-    char *maelstrom; /* a copy of `text` if that key has given it */
+    char *text;              /* for /bin/sh -c, or words (command_words.h) */
+    char *exec;              /* of a client: runs beside `text`, and ends it */
+    char **lend;             /* absolute paths of the host, ended by NULL */
+    char *entrypoint;        /* always words */
+    char *image, *workdir;   /* `image` is a reference of image.h */
+    bool init;               /* the command is not process 1 of its image */
+    char *build;             /* how the user makes `image` */
+    char **volumes;          /* paths in the machine, ended by NULL */
+    char *maelstrom;         /* a copy of `text` if that key has given it */
     ScenarioLines variables; /* "NAME=VALUE" */
     /* Each list has texts "NAME\nVALUE", and NULL at its end. */
     char **share, **copy; /* a path in the machine, and one of the host */

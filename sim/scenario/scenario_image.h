@@ -26,8 +26,8 @@ typedef struct Image {
     int64_t certificate_date; /* see certificate_date.h */
 } Image;
 
-/* The store of images. The headers of sim/linux/image describe the functions.
- */
+/* The store of images. The headers of sim/linux/image describe the
+ * functions. */
 typedef struct ScenarioImages {
     const Image *(*get)(const char *reference, GError **error);
     void (*expect)(const char *reference);

@@ -112,8 +112,8 @@ main(void)
     int failed;
 
     arena_init(&arena);
-    labels = lines_of(
-        "sim/seedbed_test/tries/labels.txt"); /* the first is a comment */
+    /* The first line is a comment. */
+    labels = lines_of("sim/seedbed_test/tries/labels.txt");
     records = lines_of("sim/seedbed_test/tries/evidence.jsonl");
     g_assert(g_strv_length(labels) == g_strv_length(records) + 1);
     (void)known_failures_load(path, NULL, &known, &error);

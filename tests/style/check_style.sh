@@ -80,7 +80,7 @@ is_narrow() {
         /[ \t]$/ { print FILENAME ":" FNR ": found a space at the end" }'
 }
 
-# Prints the folders of sim/: the core, Linux programs, then `seedbed test`.
+# Prints the folders of sim/: those of the core, then the two additions.
 layers() {
     sed -n 's,^include sim/\([a-z_]*\)/local.mk,\1,p' sim/local.mk 2>/dev/null | xargs
 }

@@ -19,15 +19,15 @@ tests_of() {
     *.md) return 0 ;;
     .ci/*) pattern=style/ ;;
     plots/wireshark/*) pattern=sim/capture/ ;;
-    plots/* | sim/seedbed_test/findings/*) pattern=sim/report/ ;;
+    plots/*) pattern=sim/report/ ;;
     sim/companion/*) pattern=sim/protocols/ ;;
     sim/linux/verdicts/*) pattern='sim/(protocols/|linux/test_command)' ;;
-    sim/linux/compose/*) pattern=sim/scenario/ ;;
+    sim/linux/compose/*) pattern='sim/(scenario|linux/compose)/' ;;
     sim/linux/carrier/*) pattern=sim/carriers/ ;;
-    sim/linux/verbs/* | sim/seedbed_test/verbs/*) pattern='sim/(cmd|nights)/' ;;
-    sim/linux/run/*) pattern=sim/run/ ;;
+    sim/*/verbs/*) pattern='sim/(cmd|nights)/' ;;
+    sim/linux/run/*) pattern='sim/(linux/)?run/' ;;
     sim/linux/util/*) pattern=sim/util/ ;;
-    sim/linux/containers/*) pattern='sim/(engine/|.*compose)' ;;
+    sim/linux/containers/*) pattern='sim/(engine/|linux/containers/|.*compose)' ;;
     sim/linux/hooks/* | sim/seedbed_test/stacks/*) pattern=sim/seedbed_test/tries/ ;;
     sim/linux/image/*) pattern='sim/.*(image|compose)' ;;
     *)

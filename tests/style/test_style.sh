@@ -89,7 +89,7 @@ $spdx
 #include "${line#* }"
 END
 done
-expect sim/seedbed_test/verbs/last.h '' < <(echo "$spdx" && printf '#include "sim/%s/a.h"\n' cmd linux_run)
+expect sim/seedbed_test/verbs/last.h '' < <(echo "$spdx" && printf '#include "sim/%s/a.h"\n' cmd linux/run)
 expect sim/stray/x.h 'sim/stray/x.h:1: found a folder that sim/local.mk lacks' <<<"$spdx"
 expect nodes/z.h 'found nodes/host/ring.h in a step program' <<END
 $spdx
@@ -248,7 +248,7 @@ for weak in '' '__attribute__((weak))'; do
         $compiler -c -o "$work/built/$stem.o" "$work/tree/$stem.c"
     done
     "$top/tests/style/check_style.sh" "$work/tree" "$work/built" 2>&1 |
-        grep -q '^sim/util/pool.c:1: found image_x of sim/linux/image, which is to the right'
+        grep -q '^sim/util/pool.c:1: found image_x of sim/linux, which is to the right'
     report $? "a name of a later layer is not noticed: $weak"
 done
 

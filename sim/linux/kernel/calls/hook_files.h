@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Shows the files of sim/linux/hooks, and loads them into the tests' processes.
- */
+/* Shows the files of sim/linux/hooks, and loads them into the tests'
+ * processes. */
 #ifndef SEEDBED_HOOK_FILES_H
 #define SEEDBED_HOOK_FILES_H
 
