@@ -95,10 +95,10 @@ service_settings_keys(ServiceSettings *settings, ConfigKey *keys)
         {"idle_heartbeat", CONFIG_DURATION, &raft->idle_heartbeat, 0, hour,
          "Interval between heartbeats to a follower that has all entries; 0 "
          "turns this feature off. The leader keeps a stream open to each "
-         "follower, so the end of a process is still noticed quickly. A "
-         "pause, a partition or a power loss is noticed later by this "
-         "interval, which also counts for leases. Use the same value on all "
-         "nodes."},
+         "follower, so the end of a process is still noticed quickly. "
+         "Followers need this much longer to notice a pause, a partition or a "
+         "power loss. The interval also counts for leases. Use the same value "
+         "on all nodes."},
         {"batch_max_entries", CONFIG_COUNT, &raft->batch_max_entries, 1, 65536,
          "Maximum number of entries in one AppendRequest message."},
         {"batch_max_bytes", CONFIG_SIZE, &raft->batch_max_bytes, 1, 256 * 1024,
@@ -112,12 +112,13 @@ service_settings_keys(ServiceSettings *settings, ConfigKey *keys)
          UINT64_C(1) << 40,
          "Number of entries after which a node takes the next Raft snapshot. "
          "The node takes it earlier if the entries are larger than both the "
-         "last Raft snapshot and half the memory budget. That half is clamped "
-         "to 4 to 64 MiB, and is 64 MiB without a budget. 0: never."},
+         "last Raft snapshot and half the memory budget. Half the budget "
+         "counts as at least 4 MiB and at most 64 MiB. Without a budget, it is "
+         "64 MiB. 0: never."},
         {"snapshot_spacing", CONFIG_SIZE, &raft->snapshot_spacing, 0,
          UINT64_C(1) << 40,
-         "The next Raft snapshot also waits until the log has grown by the "
-         "size of the last one, or by this size if it is smaller. A node "
+         "The next Raft snapshot also waits until the log has grown by this "
+         "size or by the last snapshot's size, whichever is smaller. A node "
          "keeps that part of the log in memory, too. If snapshot_threshold is "
          "set, the default is 0."},
         {"snapshot_trailing", CONFIG_COUNT, &raft->snapshot_trailing, 0,
@@ -145,30 +146,31 @@ service_settings_keys(ServiceSettings *settings, ConfigKey *keys)
         {"check_quorum", CONFIG_SWITCH, &raft->check_quorum, 0, 0,
          "A leader that hears no majority steps down (Raft thesis, section "
          "6.2), and followers that hear a leader do not vote (section 4.2.3). "
-         "With reads=index or reads=lease, the rule for followers always "
-         "applies. A leader also steps down if it is stuck or slow for ten of "
-         "the longest election timeouts."},
+         "With reads=index or reads=lease, such followers refuse to vote even "
+         "if this setting is off. A leader also steps down if it is stuck or "
+         "slow for ten of the longest election timeouts."},
         {"founders", CONFIG_COUNT, &raft->founders, 0, RAFT_MEMBERS_MAX,
-         "Number of nodes, counted from node 1, that found the cluster once "
+         "Number of founders, counted from node 1. They form the cluster once "
          "they all run. The others wait until they are added. 0 means all "
          "nodes; a simulated cluster then begins as soon as most of them run."},
         {"witnesses", CONFIG_NODES, &raft->witnesses, 0, 0,
          "These nodes vote, but get no data and never lead. They may be at "
          "most half of the voters. If a write is only on a leader and a "
-         "witness, and that leader fails, the cluster waits until it is back. "
-         "Use the same value on all nodes. A witness cannot become an ordinary "
-         "node: replace it."},
+         "witness, and that leader fails, the cluster waits for that leader's "
+         "return. Use the same value on all nodes. A witness cannot become an "
+         "ordinary node: replace it."},
         {"reads", CONFIG_CHOICE, &raft->reads, 0, 0,
-         "How a read is made to see all acknowledged writes. `log`: each read "
-         "becomes a log entry. `index`: the leader asks a majority whether it "
-         "still leads (Raft thesis, section 6.4). `lease`: the leader answers "
-         "alone while it has a lease (section 6.4.1). A lease begins when the "
-         "leader sends a message that a majority answers. It lasts for the "
-         "shortest election_timeout minus lease_margin, so all nodes need the "
-         "same election_timeout. In a running cluster, set `index` on all "
-         "nodes before you switch from `log` to `lease`, or change "
-         "election_timeout under `lease`. To read its own write, a client "
-         "must first wait for the write's response."},
+         "How the cluster ensures that a read sees all acknowledged writes. "
+         "`log`: each read becomes a log entry. `index`: the leader asks a "
+         "majority whether it still leads (Raft thesis, section 6.4). `lease`: "
+         "the leader answers alone while it has a lease (section 6.4.1). A "
+         "lease begins when the leader sends a message that a majority "
+         "answers. It lasts for the shortest election_timeout minus "
+         "lease_margin, so all nodes need the same election_timeout. In a "
+         "running cluster, set `index` on all nodes before you switch from "
+         "`log` to `lease`. Do the same before you change election_timeout "
+         "under `lease`. To read its own write, a client must first wait for "
+         "the write's response."},
         {"lease_margin", CONFIG_DURATION, &raft->lease_margin, 0, hour,
          "How far the clocks of two nodes may drift apart during the shortest "
          "election_timeout. It shortens the leases of reads=lease."},
@@ -184,9 +186,9 @@ service_settings_keys(ServiceSettings *settings, ConfigKey *keys)
          "requests are answered with BUSY."},
         {"pending_max_wait", CONFIG_DURATION, &settings->pending_wait, 0, hour,
          "While a request has waited longer than this for its commit, the "
-         "leader refuses new client requests. Choose a time between a normal "
-         "commit's and the clients' time-out. 0: the leader measures its "
-         "capacity, and refuses only while a queue builds up."},
+         "leader refuses new client requests. Choose more than a normal commit "
+         "takes, and less than the clients' time-out. 0: the leader measures "
+         "its capacity, and refuses only while a queue builds up."},
         {"session_timeout", CONFIG_DURATION, &settings->session_timeout, SIM_MS,
          UINT64_C(8766) * hour,
          "A client's session ends after this long without use. The value of "

@@ -44,16 +44,17 @@ roster_settings_keys(RosterSettings *settings, ConfigKey *keys)
          "The most tasks that the node runs at a time."},
         {"run_tasks", CONFIG_SWITCH, &settings->run_tasks, 0, 0,
          "The node runs tasks. On a live node, every peer can then run any "
-         "command as the node's user. So can every client, unless `permit` "
-         "lines restrict the permission `run`. In a simulation the default is "
-         "on."},
+         "command as the node's user. Every client can do the same, unless "
+         "`permit` lines restrict the permission `run`. In a simulation the "
+         "default is on."},
         {"policy", CONFIG_CHOICE, &settings->policy, 0, 0,
-         "Which tasks may overtake a queued task that fits on no node. "
-         "first-fit: all that fit, until reserve_after. fcfs: none. easy: "
-         "those that are not expected to delay it (EASY backfilling). The "
-         "leader's value is used."},
+         "Decides whether later tasks may start while a queued task fits on no "
+         "node. With `first-fit`, they may, until the queued task has waited "
+         "for reserve_after. With `fcfs`, they may not. With `easy`, a task "
+         "may start if it is not expected to delay the queued task (EASY "
+         "backfilling). The leader's value is used."},
         {"join_after", CONFIG_DURATION, &settings->join_after, 0, DAYS_30,
-         "At its first start, a node that is no founder asks to join after "
+         "At its first start, a node that is not a founder asks to join after "
          "this time."},
         {"leave", CONFIG_SWITCH, &settings->leave, 0, 0,
          "The node leaves the cluster, or takes back its request to join. "
@@ -70,10 +71,9 @@ roster_settings_keys(RosterSettings *settings, ConfigKey *keys)
          "A member is offline after this time without a heartbeat. The time "
          "is at least twice member_heartbeat. The leader's value is used."},
         {"approval", CONFIG_CHOICE, &settings->approval, 0, 0,
-         "manual: each new node waits for an operator. rule: a node with one "
-         "of approve_tags joins at once, and the others wait. auto: all join "
-         "at once. "
-         "The leader's value is used."},
+         "With `manual`, each new node waits for an operator. With `rule`, a "
+         "node with one of approve_tags joins at once, and the others wait. "
+         "With `auto`, all join at once. The leader's value is used."},
         {"approve_tags", CONFIG_TEXT, settings->approve_tags, 0, TAGS_MAX,
          "The tags for approval=rule, with commas between them. "
          "The leader's value is used."},

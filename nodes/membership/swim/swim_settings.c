@@ -68,7 +68,8 @@ static const struct {
         "A dead member gets gossip for this long, so that it can refute its "
         "death."),
     KEY(suspicion, SWITCH, 0, 0,
-        "off: a failed probe makes its target dead at once."),
+        "With `off`, a member is declared dead as soon as a probe of it "
+        "fails."),
     KEY(suspicion_factor, COUNT, 1, 100,
         "Alpha: a suspicion lasts at least alpha * log(n) periods."),
     KEY(logarithm, CHOICE, 0, 0,
@@ -100,19 +101,19 @@ static const struct {
         "Lifeguard: each ping to a suspect tells it of the suspicion."),
     KEY(exchange_interval, DURATION, 0, HOUR,
         "Interval at which a member exchanges its whole member table with a "
-        "peer. The interval grows by this time for each doubling of the group "
-        "beyond 32 members. 0: never."),
+        "peer. Each doubling of the group beyond 32 members adds this value to "
+        "the interval. 0: never."),
     KEY(reconnect_interval, DURATION, 0, HOUR,
         "Time between a member's attempts to reach a node that is dead, has "
         "left or is unknown. A member tries sooner if it has just joined, or "
-        "has evidence that the node runs. 0: never, so long partitions do not "
-        "merge again."),
+        "has evidence that the node runs. 0: never; the two sides of a long "
+        "partition then stay apart."),
     KEY(multicast, SWITCH, 0, 0,
         "No gossip: a member sends its own news once to all others, as in the "
         "paper's basic SWIM."),
     KEY(rejoin, SWITCH, 0, 0,
-        "off: death is final, as in the SWIM paper. A member stops sending "
-        "when it learns that it was declared dead."),
+        "With `off`, death is final, as in the SWIM paper. A member stops "
+        "sending when it learns that it was declared dead."),
     KEY(acquainted, COUNT, 0, NODE_ID_SIMULATED_MAX,
         "Number of nodes, counted from node 1, that know each other at their "
         "first start. The others join: they ask node 1, and then a random "

@@ -55,10 +55,10 @@ static const ScenarioManualSettings producer_settings = {
     .about = "More keys of clients[].config; `topics` or `types` is required. "
              "clients[].rate counts messages. While the client library blocks "
              "a batch, later batches are skipped. Without a rate, "
-             "clients[].outstanding batches are under way, with "
-             "clients[].think between an outcome and the next batch. After "
-             "clients[].stop, the producer waits for its outcomes and leaves. "
-             "It does not repeat a refused message.",
+             "clients[].outstanding batches are under way. After each outcome, "
+             "the producer pauses for clients[].think. After clients[].stop, "
+             "the producer waits for its outcomes and leaves. It does not "
+             "repeat a refused message.",
     .count = TRAFFIC_PRODUCER_KEYS,
     .keys = traffic_producer_keys,
     .next = &consumer_settings};

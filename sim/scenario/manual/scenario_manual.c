@@ -38,23 +38,25 @@ static const char *const quantities[][2] = {
               "are rounded to a multiple of 0.001/s."},
     {"shares", "0.5%, 50 ppm."},
     {"ranges",
-     "A range such as \"150..300 ms\" may stand for a single number, and "
-     "{choose: [1 ms, 5 ms]} for any value. The seed decides each key "
-     "separately, so a new range changes no other key. To draw several keys "
-     "together, give their choices one name, as in {choose: [1 s, 30 s], "
-     "with: timers}. The seed then picks the same position in all such lists "
-     "of equal length."},
+     "In place of a number, you may write a range such as \"150..300 ms\". In "
+     "place of any value, you may write {choose: [1 ms, 5 ms]}. The seed "
+     "decides each key separately, so a new range changes no other key. To "
+     "draw several keys together, give their lists the same `with` name, as in "
+     "{choose: [1 s, 30 s], with: timers}. The seed then picks the same "
+     "position in all such lists of equal length."},
     {"networks",
      "{lan: 3 s, wan: 20 s} adapts a time to the network. The `wan` value "
-     "applies if the delay of network.links is at least 10 ms; regions, rules "
-     "and faults are ignored. This form and `choose` can be nested."},
+     "applies if the delay of network.links is at least 10 ms. Delays from "
+     "regions, rules and faults do not count. This form and `choose` can be "
+     "nested."},
 };
 
 static const char *const selectors[][2] = {
     {"all", "every node, but no client"},
     {"one", "a random node"},
     {"random:8", "8 random nodes"},
-    {"minority", "random nodes, as many as still leave a majority"},
+    {"minority", "random nodes, as many as possible while the rest form a "
+                 "majority"},
     {"majority", "random nodes, just enough for a majority"},
     {"leader", "the node that leads at that moment, if there is one"},
     {"followers", "all nodes but the leader"},
@@ -83,8 +85,8 @@ static const char *const criteria[][2] = {
     {"availability >= 99%",
      "share of the ended operations that succeeded. The share of time without "
      "an outage must meet the same bound. An outage is 1 s or more in which "
-     "clients wait and no operation succeeds. Only the time in which clients "
-     "run counts, without the start of the cluster (startup_ns)."},
+     "clients wait and no operation succeeds. Time counts only while clients "
+     "run, and only after the start of the cluster (startup_ns)."},
     {"error-rate <= 1%",
      "share of the ended operations that failed or got no answer, without the "
      "start of the cluster"},
@@ -93,8 +95,9 @@ static const char *const criteria[][2] = {
     {"steady-latency.p99 <= 200 ms",
      "time that operations waited for their answers, without the start of the "
      "cluster; also steady-latency.p50 and steady-latency.max. An unanswered "
-     "operation counts with its wait so far, which can make the value a lower "
-     "bound. A lower bound within the limit is not judged."},
+     "operation counts with its wait so far, so the true value may be higher. "
+     "If such an uncertain value meets the limit, the criterion is not "
+     "judged."},
     {"latency.p99 <= 200 ms",
      "latency of successful operations, including the start of the run. Use "
      "any quantile, such as p50 or p99.9, or latency.mean or latency.max. "
@@ -109,10 +112,10 @@ static const char *const criteria[][2] = {
      "that serves its clients. Not judged if the run ends without a leader "
      "while still within the limit."},
     {"failover-time <= 1 s",
-     "longest time from the loss of a leader to the first successful "
-     "operation under the next one, including client time-outs. Not judged if "
-     "the run ends during such a wait while still within the limit, or if "
-     "only idle clients made it exceed the limit"},
+     "longest time from the loss of a leader to the first successful operation "
+     "under the next one, including client time-outs. Not judged if the run "
+     "ends during a failover that is still within the limit. Also not judged "
+     "if the limit was exceeded only because clients were idle."},
     {"messages-per-operation <= 40",
      "messages sent for each operation that succeeded"},
     {"leaders-per-term <= 1",
@@ -397,8 +400,8 @@ append_selectors(GString *out)
                          "when they are used. Your own program reports its "
                          "leader with PROBE_ROLE from seedbed/nodes/probes.h. "
                          "Nodes of `outside` groups are never `leader` or "
-                         "`followers`, and only selectors that name their "
-                         "group draw them.\n");
+                         "`followers`. A random selector picks them only if it "
+                         "names their group.\n");
     for (unsigned i = 0; i < G_N_ELEMENTS(selectors); i++) {
         append_head(out, selectors[i][0]);
         append_text(out, selectors[i][1]);
@@ -449,14 +452,14 @@ append_criteria(GString *out)
         "the criterion is still pending. run.json and the summary show what "
         "was measured. The verdict is unknown if no node or client reported "
         "the data that a criterion needs. It is also unknown if no event was "
-        "judged. With random faults, such a run can pass, but a sweep is "
-        "unknown if no seed judged an event.\n"
+        "judged. With random faults, a run without a judged event can still "
+        "pass. But a sweep is unknown if none of its runs judged an event.\n"
         ".PP\n"
-        "These rules also apply to the other `expect` keys that you set. An "
-        "upper bound above 0 on takeover-time, failover-time, no-leader.max "
-        "or recovery_ns counts as not judged if no such wait occurred. In a "
-        "scenario without faults, only an unjudged takeover-time makes the "
-        "verdict unknown; the other three do not.");
+        "These rules also apply to the other `expect` keys that you set. The "
+        "metrics takeover-time, failover-time, no-leader.max and recovery_ns "
+        "measure waits. If no such wait occurred, an upper bound above 0 is "
+        "not judged. In a scenario without faults, only an unjudged "
+        "takeover-time makes the verdict unknown; the other three do not.");
     for (unsigned i = 0; i < G_N_ELEMENTS(criteria); i++) {
         append_head(out, criteria[i][0]);
         append_text(out, criteria[i][1]);
@@ -516,8 +519,9 @@ append_children(GString *out)
                 "a larger `amount`.");
     g_string_append(out, ".PP\n");
     append_text(out,
-                "Only these commands are supported. Any other crashes the "
-                "node and fails the run, even if the script would skip it.");
+                "Only these commands are supported. Any other command crashes "
+                "the node and fails the run, even in a branch that the script "
+                "skips.");
     for (unsigned i = 0; i < G_N_ELEMENTS(commands); i++) {
         append_head(out, commands[i][0]);
         append_text(out, commands[i][1]);
