@@ -366,7 +366,7 @@ print_group(FILE *stream, const SweepSummary *summary, unsigned at)
                 summary->options->variants[group->fastest_variant - 1].name);
     }
     if (sweep_known_without_faults(summary, group)) {
-        fputs("\n    it also fails without faults", stream);
+        fputs("; it also fails without faults", stream);
     }
     fputc('\n', stream);
     stall_output_print(stream, 6, group->stall);
