@@ -2,7 +2,7 @@
 // browse_findings.js URL: reads the pages in the folder of test_findings_browser.sh.
 "use strict";
 const assert = require("assert");
-const {browse, command, run, until} = require("../../helpers/chromium.js");
+const {browse, command, run, until} = require("../../../helpers/chromium.js");
 const odd = `"></pre><img src=x>&lt;%s`;
 const all = async (selector, value = "textContent.trim()") => JSON.parse(await run(
   `JSON.stringify([...document.querySelectorAll("${selector}")].map(one => one.${value}))`));
