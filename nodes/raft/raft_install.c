@@ -119,8 +119,8 @@ raft_install_heartbeat(Raft *raft, NodeId id, Effects *fx)
 void
 raft_install_reply(Raft *raft, NodeId from, const RaftMessage *m, Effects *fx)
 {
-    RaftPeer *peer = &raft->peers[from];
     uint64_t offset = m->snapshot_reply.offset;
+    RaftPeer *peer;
 
     if (m->term > raft->term) {
         raft_election_follow(raft, m->term, 0, fx);
@@ -129,6 +129,7 @@ raft_install_reply(Raft *raft, NodeId from, const RaftMessage *m, Effects *fx)
     if (raft->role != RAFT_LEADER || m->term < raft->term) {
         return;
     }
+    peer = &raft->peers[from];
     peer->heard_at = raft->now;
     if (raft_is_witness(raft, from) && m->snapshot_reply.done &&
         m->snapshot_reply.last_index > peer->match_index &&

@@ -221,7 +221,7 @@ void
 raft_replication_reply(Raft *raft, NodeId from, const RaftMessage *m,
                        Effects *fx)
 {
-    RaftPeer *peer = &raft->peers[from];
+    RaftPeer *peer;
 
     if (m->term > raft->term) {
         raft_election_follow(raft, m->term, 0, fx);
@@ -243,6 +243,7 @@ raft_replication_reply(Raft *raft, NodeId from, const RaftMessage *m,
         raft_strange(raft, from, RAFT_STRANGE_REPLY, fx);
         return;
     }
+    peer = &raft->peers[from];
     peer->heard_at = raft->now;
     /* An acknowledgement is as old as its sync. */
     peer->received_index =
