@@ -77,7 +77,8 @@ function added.judge_replicas(rows, must_stay, kept)
     end
   end
   if #lost > 0 then
-    return "an acknowledged entry is lost", {("missing on %s: %d of %d entries; history.jsonl has their requests"):format(
+    local line = "missing on %s: %d of %d entries; history.jsonl has their requests"
+    return "an acknowledged entry is lost", {line:format(
       table.concat(names, ", "), #lost, #added), table.concat(lost, " ", 1, math.min(#lost, 10))}
   elseif read then
     return "an entry that was read is lost", {("%s had %s, which was never acknowledged"):format(read.reader, read.id),

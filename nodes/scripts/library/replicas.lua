@@ -72,7 +72,7 @@ end
 
 -- judge(rows by node) is optional. If the rows are wrong, it returns a message, lines of detail, and
 -- true if waiting cannot help. Only time without a fault and without a change uses up config.patience.
--- `answered` is optional, too. It has the nodes for which list() has ever worked, and no other is blamed for its silence.
+-- `answered` is optional, too. It has the nodes for which list() has ever worked. No other is blamed for silence.
 return function(store, judge, answered)
   if #nodes < 2 and not judge then return work.doubt("nothing was compared: there is only one replica") end
   local patience, known, changed_at, changes = duration(config.patience or "20 s"), {}, now(), 0
