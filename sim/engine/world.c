@@ -69,19 +69,30 @@ world_skip(World *world, const Record *record)
 }
 
 static void
-assert_invariants(const World *world)
+assert_line(const World *world, unsigned index)
 {
-    unsigned links = 0;
+    const Active *line = &world->actives[index];
 
-    for (unsigned i = 0; i < world->plan->count; i++) {
-        const Active *line = &world->actives[i];
+    g_assert(line->fault == &world->plan->faults[index]);
+    g_assert(line->in_force ? line->begun && line->applied && !line->watched
+                            : line->rule == 0 && !line->for_good);
+}
 
-        g_assert(line->fault == &world->plan->faults[i]);
-        g_assert(line->in_force ? line->begun && line->applied && !line->watched
-                                : line->rule == 0 && !line->for_good);
-        links += line->fault->kind == FAULT_LINK;
+/* A plan may have thousands of lines, so only the end checks all of them. */
+static void
+assert_invariants(const World *world, const Event *event)
+{
+    if (event->kind == EVENT_END) {
+        unsigned links = 0;
+
+        for (unsigned i = 0; i < world->plan->count; i++) {
+            assert_line(world, i);
+            links += world->plan->faults[i].kind == FAULT_LINK;
+        }
+        g_assert(links == world->link_count);
+    } else if (event->kind != EVENT_FAULT_STEP) {
+        assert_line(world, world_line_of(world, event));
     }
-    g_assert(links == world->link_count);
     for (NodeId id = 1; id <= world->shared->host_count; id++) {
         g_assert(world->shared->cells[id]->held_down == (world->down[id] > 0));
     }
@@ -124,7 +135,7 @@ world_handle(World *world, const Event *event, Record *record)
         ways_lead(shared->ways, world->rule_leader);
         world_state_links(world);
     }
-    assert_invariants(world);
+    assert_invariants(world, event);
     take_facts(world);
     *record = (Record){.event = event, .absent_probes = UINT64_MAX};
     record->facts = &g_array_index(world->facts, Fact, 0);

@@ -119,7 +119,7 @@ typedef struct WorldPlugin {
 /* A plugin fills it in before main(). Without one, it is all zeros. */
 extern WorldPlugin world_plugin;
 
-/* Invariants, asserted after each event of the world:
+/* Invariants. Each event asserts them for its line, and the end for all lines:
  * - actives[i] belongs to line i of `plan`.
  * - A line in force has begun and was applied, and watches no host. Only such a
  *   line has a rule of the partition, or lasts for good.
