@@ -53,6 +53,16 @@ meets 'echo begun; sleep 1; sync; echo synced' \
     "{at: 0.5 s, kind: disk-slow, nodes: n1, amount: 3 s}, $kill"
 printed '^\[  4\.0.*begun'
 printed_times 0 synced
+# That also holds if another thread of the process waits.
+cat >threads.pl <<'END'
+use threads;
+use IO::Handle;
+threads->create(sub { open my $file, '>', 'f'; print $file 1; $file->flush; $file->sync });
+sleep 9;
+END
+meets 'echo begun; sleep 1; perl threads.pl' \
+    "{at: 0.5 s, kind: disk-slow, nodes: n1, amount: 3 s}, $kill" --set 'nodes.share=[threads.pl]'
+printed '^\[  4\.0.*begun'
 # The page cache keeps the bytes of a failed sync, but hides no damage.
 meets 'cat f; sleep 1; echo new >f; sync f; sleep 9' \
     "{at: 0.5 s, kind: disk-eio, nodes: n1}, $kill"

@@ -15,6 +15,7 @@
 #include "sim/linux/kernel/calls/semaphores.h"
 #include "sim/linux/kernel/calls/sys_ptrace.h"
 #include "sim/linux/kernel/calls/sys_time.h"
+#include "sim/linux/kernel/files/mirror.h"
 #include "sim/linux/kernel/files/pty.h"
 
 #define STACK_SPARE ((uintptr_t)128 << 10) /* that Linux gives a new stack */
@@ -316,6 +317,7 @@ life_end_process(int status)
     memcpy(process->last_name, TAILQ_FIRST(&process->threads)->name,
            THREAD_NAME_SIZE);
     life_end_other_threads();
+    mirror_await_ended_threads();
     life_abandon_mutexes(thread_current);
     descriptor_release(thread_current);
     descriptor_close_all(process);

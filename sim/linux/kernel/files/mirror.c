@@ -13,6 +13,7 @@ typedef struct Request {
     int error;
     Fifo bytes;
     MirrorReply reply; /* all zero if a thread waits */
+    int process;       /* the id of that thread's process, or 0 */
     Inode *synced;     /* owned, or NULL; the thread may end before the SYNC */
     LIST_ENTRY(Request) link;
 } Request;
@@ -200,13 +201,30 @@ mirror_refuses_space(void)
     return true;
 }
 
+/* Waits for the answer to @request, and frees it. @out may be NULL. */
+static long
+finish(Request *request, Fifo *out)
+{
+    int error;
+
+    while (!request->done) {
+        thread_wait_firmly(request);
+    }
+    if (out != NULL && request->bytes.size > 0) {
+        fifo_push(out, fifo_bytes(&request->bytes), request->bytes.size);
+    }
+    error = request->error;
+    fifo_clear(&request->bytes);
+    base_free(request);
+    return error != 0 ? -EIO : 0;
+}
+
 /* Gives an effect its @token, and waits for the answer. */
 static long
 await(Token *token, Inode *synced, Fifo *out, const MirrorReply *reply)
 {
     static Token last_token;
     Request *request = base_new(Request);
-    int error;
 
     *token = request->token = ++last_token;
     request->synced = synced != NULL ? inode_ref(synced) : NULL;
@@ -215,16 +233,25 @@ await(Token *token, Inode *synced, Fifo *out, const MirrorReply *reply)
         request->reply = *reply;
         return 0;
     }
-    while (!request->done) {
-        thread_wait_firmly(request);
+    request->process = thread_current->process->id;
+    return finish(request, out);
+}
+
+void
+mirror_await_ended_threads(void)
+{
+    const Process *process = thread_current->process;
+    Request *request = LIST_FIRST(&requests);
+
+    assert(process->thread_count == 1);
+    while (request != NULL) {
+        if (request->process == process->id) {
+            (void)finish(request, NULL);
+            request = LIST_FIRST(&requests);
+        } else {
+            request = LIST_NEXT(request, link);
+        }
     }
-    if (request->bytes.size > 0) {
-        fifo_push(out, fifo_bytes(&request->bytes), request->bytes.size);
-    }
-    error = request->error;
-    fifo_clear(&request->bytes);
-    base_free(request);
-    return error != 0 ? -EIO : 0;
 }
 
 void

@@ -14,6 +14,9 @@ extern Transfers mirror_reads, mirror_writes;
 
 /* Handles INPUT_SYNCED and INPUT_READ. */
 void mirror_input(const Input *input);
+/* Waits for the disk in place of the other threads of this process, which have
+ * ended. On Linux, they keep its files and locks until then. */
+void mirror_await_ended_threads(void);
 
 /* Tells the path of a regular file, or of all files below a folder. */
 void mirror_paths(Inode *inode);
