@@ -219,7 +219,9 @@ on_command_end(CommandChecks *self, NodeId id, uint64_t process,
 
         checks_tell_detail(self->checks, line);
     }
-    if (host->line_count > 0) {
+    if (allowed && crashed && !client) {
+        g_string_append_printf(text, "; its error: %s", report.plain);
+    } else if (host->line_count > 0) {
         g_string_append_printf(text, "; its last line: %s",
                                command_last_words_latest(host));
     }

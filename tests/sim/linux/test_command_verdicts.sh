@@ -45,6 +45,8 @@ node 2 'echo run; exit 3' --set 'nodes.restart=2 s'
 printed_times 3 run
 says 'restarts    3,'
 says '^  node 1 has failed at every start since 0\..*status 3; its last line: run$'
+node 2 'printf "java.io.EOFException\n\tat Log.open(Log.java:7)\n"; exit 1' --set 'nodes.restart=2 s'
+says '^  node 1 has failed at every start since 0\..*status 1; its error: java.io.EOFException$'
 echo '{duration: 9 s, nodes: {count: 1, command: "mkdir once || exit 3; sleep 99", restart: 1 s},
   faults: {timed: [{at: 1..2 s, kind: kill, nodes: n1, for: 1 s}]}}' >fails.yaml
 expect 2 "$seedbed" sweep fails.yaml --seeds 1..3 --jobs 1 --no-out
