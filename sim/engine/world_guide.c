@@ -30,6 +30,8 @@
 #define WEIGHT_TIME (UINT64_C(1) << 48)
 /* After this time, a node that was interrupted starts again. */
 #define RESTART_TIME (100 * SIM_US)
+/* With a shared start, starts cost much. So restarts are this much rarer. */
+#define SLOW_START 6u
 /* Packets are made late during one of this many parts of a fault's time. */
 #define LATE_PARTS 128u
 /* A fault's time is halved at random, less often than this. */
@@ -318,7 +320,13 @@ world_guide_new(const Scenario *scenario, const Plan *plan, uint64_t seed,
     guide = g_malloc0(sizeof(*guide) +
                       scenario->rate_count * sizeof(guide->left[0]));
     for (unsigned i = 0; i < scenario->rate_count; i++) {
-        guide->left[i] = plan_draw_aimed_max(scenario, &scenario->rates[i]);
+        const FaultRate *rate = &scenario->rates[i];
+
+        guide->left[i] = plan_draw_aimed_max(scenario, rate);
+        if (scenario->shared_until != 0 &&
+            fault_kind_is(rate->kind, FAULT_DOWN)) {
+            guide->left[i] = (guide->left[i] + SLOW_START - 1) / SLOW_START;
+        }
     }
     if (earlier != NULL) {
         memcpy(guide->seen, earlier->seen, sizeof guide->seen);

@@ -35,7 +35,7 @@ static Scenario *read_tree(YamlTree *tree, const char *path, uint64_t start,
                            uint64_t seed, GError **error);
 static bool read_all(ScenarioReader *reader, const YamlNode *root,
                      uint64_t seed, Scenario *scenario);
-static bool read_list(ScenarioReader *reader, const YamlNode *root,
+static bool read_list(ScenarioReader *reader, const YamlNode *list,
                       const char *path, ItemReader item, size_t size,
                       Scenario *scenario, void **items, unsigned *count);
 static bool read_client(ScenarioReader *reader, const Scenario *scenario,
@@ -151,6 +151,7 @@ static bool
 read_all(ScenarioReader *reader, const YamlNode *root, uint64_t seed,
          Scenario *scenario)
 {
+    const YamlNode *random = scenario_read_find(root, "faults.random");
     void *clients, *rules, *rates;
     bool good = scenario_read_map(reader, "", root, scenario);
 
@@ -171,8 +172,9 @@ read_all(ScenarioReader *reader, const YamlNode *root, uint64_t seed,
             "a name that `seedbed mutate` prints, such as no-sync:log");
     }
     reader->scenario = scenario;
-    good = read_list(reader, root, "clients", read_client, sizeof(ClientGroup),
-                     scenario, &clients, &scenario->client_group_count);
+    good = read_list(reader, scenario_read_find(root, "clients"), "clients",
+                     read_client, sizeof(ClientGroup), scenario, &clients,
+                     &scenario->client_group_count);
     scenario->clients = clients;
     if (!good || !add_clients(reader, root, scenario)) {
         return false;
@@ -188,15 +190,20 @@ read_all(ScenarioReader *reader, const YamlNode *root, uint64_t seed,
     if (scenario->stream_reset == 0 && !scenario->expect.commands) {
         scenario->stream_reset = SCENARIO_STREAM_RESET;
     }
-    good = read_list(reader, root, "network.rules", read_rule, sizeof(LinkRule),
-                     scenario, &rules, &scenario->rule_count);
+    good = read_list(reader, scenario_read_find(root, "network.rules"),
+                     "network.rules", read_rule, sizeof(LinkRule), scenario,
+                     &rules, &scenario->rule_count);
     scenario->rules = rules;
+    /* Seeds with one start choose alike, so that `with` holds for this list. */
+    if (random != NULL) {
+        random = scenario_read_choose(reader, "faults.random", random);
+    }
     reader->seed = seed;
     if (!good || !read_timed(reader, root, scenario)) {
         return false;
     }
     good =
-        read_list(reader, root, "faults.random", scenario_chaos_rate,
+        read_list(reader, random, "faults.random", scenario_chaos_rate,
                   sizeof(FaultRate), scenario, &rates, &scenario->rate_count);
     scenario->rates = rates;
     return good && scenario_chaos_read(reader, root, scenario) &&
@@ -205,14 +212,13 @@ read_all(ScenarioReader *reader, const YamlNode *root, uint64_t seed,
            judge(reader, root, scenario);
 }
 
-/* Reads the items of the list at @path into a new array. After a mistake it has
- * the items before it. */
+/* Reads the items of @list, which is at @path and may be NULL, into a new
+ * array. After a mistake it has the items before it. */
 static bool
-read_list(ScenarioReader *reader, const YamlNode *root, const char *path,
+read_list(ScenarioReader *reader, const YamlNode *list, const char *path,
           ItemReader item, size_t size, Scenario *scenario, void **items,
           unsigned *count)
 {
-    const YamlNode *list = scenario_read_find(root, path);
     size_t length = reader->path->len;
     bool good = true;
 

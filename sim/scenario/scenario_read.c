@@ -258,11 +258,16 @@ read_field(ScenarioReader *reader, const ScenarioField *field, const char *key,
         return true;
     case SCENARIO_TYPE_MIX:
         return scenario_read_mix(reader, key, node, member);
+    case SCENARIO_TYPE_RANDOM:
+        node = scenario_read_choose(reader, key, node);
+        if (node == NULL) {
+            return false;
+        }
+        G_GNUC_FALLTHROUGH;
     case SCENARIO_TYPE_RULES:
     case SCENARIO_TYPE_NODE_GROUPS:
     case SCENARIO_TYPE_CLIENTS:
     case SCENARIO_TYPE_TIMED:
-    case SCENARIO_TYPE_RANDOM:
     case SCENARIO_TYPE_NEMESIS:
         if (is_forgotten(node) ||
             (node->kind != YAML_KIND_LIST && !yaml_tree_is_null(node))) {
@@ -313,6 +318,11 @@ read_field(ScenarioReader *reader, const ScenarioField *field, const char *key,
     case SCENARIO_TYPE_NETEM_TEXT:
         return scenario_read_text(reader, field, key, node, member);
     default:
+        if (yaml_tree_is_null(node) && node->text[0] != '\0' &&
+            (field->fallback != NULL || field->words == SCENARIO_EMPTY ||
+             field->words == SCENARIO_EMPTY_OR_NEVER)) {
+            return read_key(reader, field, key, node, into); /* the default */
+        }
         return scenario_read_number(reader, field, key, node, member);
     }
 }

@@ -41,6 +41,10 @@ bool scenario_groups_read(ScenarioReader *reader, const YamlNode *root,
 bool scenario_groups_add(ScenarioReader *reader, Scenario *scenario,
                          const YamlNode *item, const char *name,
                          NodeGroup group);
+/* Returns the value that is drawn from {choose: [...]}, or @node itself.
+ * Returns NULL after an error. */
+const YamlNode *scenario_read_choose(ScenarioReader *reader, const char *key,
+                                     const YamlNode *node);
 /* Returns the value at @path ("faults.random") below @node, or NULL if it is
  * missing or the word null. The value may be empty, see yaml_tree_is_null(). */
 const YamlNode *scenario_read_find(const YamlNode *node, const char *path);

@@ -10,9 +10,6 @@
  * @root. A range there is drawn alike for all groups. */
 bool scenario_read_defaults(ScenarioReader *reader, const YamlNode *root,
                             const YamlNode *item, ScenarioGroup *group);
-/* Returns the value that is drawn from {choose: [...]}, or @node itself. */
-const YamlNode *scenario_read_choose(ScenarioReader *reader, const char *key,
-                                     const YamlNode *node);
 bool scenario_read_number(ScenarioReader *reader, const ScenarioField *field,
                           const char *key, const YamlNode *node, void *into);
 bool scenario_read_text(ScenarioReader *reader, const ScenarioField *field,

@@ -39,7 +39,9 @@ static const char *const quantities[][2] = {
     {"shares", "0.5%, 50 ppm."},
     {"ranges",
      "In place of a number, you may write a range such as \"150..300 ms\". In "
-     "place of any value, you may write {choose: [1 ms, 5 ms]}. The seed "
+     "place of a value or of the list faults.random, you may write "
+     "{choose: [1 ms, 5 ms]}. Among numbers, `null` stands for the default. "
+     "The seed "
      "decides each key separately, so a new range changes no other key. To "
      "draw several keys together, give their lists the same `with` name, as in "
      "{choose: [1 s, 30 s], with: timers}. The seed then picks the same "
@@ -129,7 +131,7 @@ static const char *const criteria[][2] = {
      "largest number of entries that a leader had sent to a follower without "
      "an acknowledgement"},
     {"log-size <= 64 MiB",
-     "largest size of the log that a leader had written since its last "
+     "largest size of the log that a leader had written since its last Raft "
      "snapshot"},
     {"compared >= 100",
      "highest log index at which the states of nodes were compared"},

@@ -229,6 +229,27 @@ START_TEST(choices_with_one_name_draw_together)
 }
 END_TEST
 
+START_TEST(a_choice_may_be_the_default_or_a_list_of_faults)
+{
+    const char *text =
+        "shared_start: {until: 1 s, seeds: 4}\n"
+        "nodes: {command: x, restart: {choose: [null, 1 s], with: a}}\n"
+        "faults: {random: {with: a, choose: [[], "
+        "[{kind: disk-full, every: 1 s, for: 1 s}]]}}\n";
+    unsigned seen = 0;
+
+    for (uint64_t seed = 1; seed < 100; seed++) {
+        Scenario *one = parse(text, NULL, 0, seed);
+
+        ck_assert_uint_eq(one->groups->command.restart,
+                          one->rate_count * SIM_S);
+        seen |= 1u << one->rate_count;
+        scenario_free(one);
+    }
+    ck_assert_uint_eq(seen, 3);
+}
+END_TEST
+
 /* Returns true for a key whose example needs further keys. Other tests have
  * them, such as test_input.sh and test_command_waits.sh. */
 static bool
@@ -507,6 +528,7 @@ main(void)
                         G_N_ELEMENTS(overrides));
     tcase_add_test(tcase, ranges_draw_by_their_path);
     tcase_add_test(tcase, choices_with_one_name_draw_together);
+    tcase_add_test(tcase, a_choice_may_be_the_default_or_a_list_of_faults);
     tcase_add_test(tcase, every_key_has_an_example_that_parses);
     tcase_add_test(tcase, the_manual_is_complete);
     tcase_add_test(tcase, examples_of_the_manual_can_be_copied_into_a_file);
