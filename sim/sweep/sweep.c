@@ -303,11 +303,13 @@ hold_tries(Sweep *sweep)
 {
     g_autoptr(GArray) left = g_array_new(FALSE, FALSE, sizeof(uint64_t));
     GError *error = NULL;
+    ResultsTries earlier;
 
-    if (!results_read_tries(sweep->folder.results, &(ResultsTries){0}, left,
-                            &error)) {
+    if (!results_read_tries(sweep->folder.results, &earlier, left, &error)) {
         sweep_fail(sweep, RUN_INTERNAL, error);
     }
+    sweep->progress.there += earlier.runs;
+    sweep->progress.total += sweep->total != UINT64_MAX ? earlier.runs : 0;
     for (unsigned i = 0; i < left->len; i++) {
         g_array_append_vals(
             sweep->held, &(SweepUnit){1, g_array_index(left, uint64_t, i)}, 1);

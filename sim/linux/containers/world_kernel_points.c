@@ -18,6 +18,9 @@
 #define NAME_SIZE_MAX 160u
 /* A word with a digit, or with a byte that is not printable ASCII. */
 #define VARYING "[A-Za-z]*+[^ -/:-~][A-Za-z0-9]*+"
+/* In a path, also a word of mixed case that is not in camel case. */
+#define RANDOM_WORD                                                            \
+    "[[:alpha:]]*(?:[a-z][A-Z](?![a-z]{2})|[A-Z]{2}[a-z])[[:alpha:]]*"
 
 /* How often a point was reached, and one of these occasions. */
 typedef struct WorldPoint {
@@ -93,7 +96,7 @@ on_point(World *world, const Record *record, uint64_t number)
 static char *
 general_name(const char *action, Slice text)
 {
-    static GRegex *varying;
+    static GRegex *varying, *random_word;
     g_autofree char *own = g_strdup_printf(
         "%s%.*s", action, (int)MIN(text.size, 4 * NAME_SIZE_MAX), text.data);
     const char *object = strchr(own, ' ') + 1;
@@ -109,6 +112,13 @@ general_name(const char *action, Slice text)
         g_str_has_prefix(object, "/proc/") ||
         strpbrk(object, G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS) == NULL) {
         return NULL;
+    }
+    if (action[0] == '\0') {
+        g_autofree char *path = g_steal_pointer(&own);
+
+        random_word =
+            random_word ?: g_regex_new(RANDOM_WORD, G_REGEX_RAW, 0, NULL);
+        own = g_regex_replace_literal(random_word, path, -1, 0, "0", 0, NULL);
     }
     varying = varying
                   ?: g_regex_new(VARYING "(?:[ -/:-@[-`{-~]*+" VARYING ")*+",
@@ -159,6 +169,7 @@ static void
 observe(World *world, const Record *record)
 {
     const size_t after = strlen("after ");
+    bool printed = false;
 
     if (record->fx == NULL ||
         scenario_command_of(world->shared->scenario,
@@ -170,7 +181,13 @@ observe(World *world, const Record *record)
         uint32_t id = effect->kind == EFFECT_PROBE ? effect->probe.id : 0;
 
         if (id == PROBE_PRINTED) {
-            list_point(world, record, "print ", record_payload(effect));
+            Slice line = record_payload(effect);
+
+            /* The indented lines of a stack trace are no further moments. */
+            if (!printed || line.size == 0 || !g_ascii_isspace(line.data[0])) {
+                list_point(world, record, "print ", line);
+            }
+            printed = true;
         } else if (id == MAILBOX_PROBE_POINT &&
                    mailbox_fields(effect)->point.line != 0) {
             on_point(world, record, mailbox_fields(effect)->point.line);

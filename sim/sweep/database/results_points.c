@@ -74,8 +74,9 @@ results_read_tries(Results *results, ResultsTries *sums, GArray *unfinished,
     return results_end(results, list, error);
 }
 
-/* Every fourth seed becomes the example of all its points. So their tries meet
- * other states, and yet most can share the snapshots of one seed. */
+/* Each of the first seeds that reach a point becomes its example, and later
+ * every fourth seed. So the tries of a short sweep meet many settings, and
+ * those of a long one share the snapshots of a seed. */
 bool
 results_add_points(Results *results, uint64_t number, const char *text,
                    GError **error)
@@ -92,7 +93,8 @@ results_add_points(Results *results, uint64_t number, const char *text,
         results,
         "INSERT INTO points VALUES (?4, 1, ?1, 0, 0, ?5, ?6, ?2, ?3)"
         "  ON CONFLICT DO UPDATE SET runs = runs + 1, times = times + ?1,"
-        "  (seed, sets, node, at_ns) = (SELECT ?5, ?6, ?2, ?3 WHERE ?7"
+        "  (seed, sets, node, at_ns) = (SELECT ?5, ?6, ?2, ?3"
+        "    WHERE ?7 OR (?6 = '' AND runs < 8)"
         "    UNION ALL SELECT seed, sets, node, at_ns)",
         error);
     for (char **line = lines; add != NULL && **line != '\0'; line++) {

@@ -43,6 +43,33 @@ expect 0 "$seedbed" sweep first.yaml --jobs 1 --seeds 1..3 --guided --out first
     fail "the first tries: $(sqlite3 first/results.sqlite 'SELECT point FROM tries')"
 says '^              [1-9] left; each further seed tries one point$'
 
+# A try may have any fault of the scenario, whatever the swarm of its seed has kept.
+expect 1 "$seedbed" sweep s.yaml --jobs 1 --seeds 1..6 --guided --no-out --set faults.swarm.on=1%
+
+# A reset comes between a connect and the first send. A stack trace is one point,
+# and so are files with random names.
+cat >reset.yaml <<'END'
+duration: 3 s
+nodes:
+  count: 2
+  texts:
+    talk.pl: |
+      use IO::Socket::INET;
+      $SIG{PIPE} = 'IGNORE';
+      my $listener = IO::Socket::INET->new(LocalPort => 80, Listen => 5);
+      sleep 1;
+      open my $file, '>', "x.$_" for qw(tmpAbC tmpxyZ XYz votedFor);
+      print STDERR "trace\n  at one\n  at two\n";
+      my $peer = $ENV{NODE} == 1 && IO::Socket::INET->new('10.0.0.2:80');
+      !$peer || syswrite $peer, 'x' or kill 'ABRT', $$;
+      sleep 9;
+  command: perl talk.pl
+faults: {start: 100 ms, random: [{kind: reset, every: 1 h}, {kind: pause, every: 5 s, for: 1 ms}]}
+END
+expect 1 "$seedbed" sweep reset.yaml --jobs 1 --seeds 1..8 --guided --out reset
+says 'before: "?send 80'
+says 'points  *5 reached'
+
 # A busy program that loses its data if it is killed between two calls.
 cat >s.yaml <<'END'
 duration: 4 s
@@ -81,7 +108,9 @@ says '^the same'
 
 # A try that was not finished is run again, and the command of one repeats it.
 sqlite3 tried/results.sqlite "DELETE FROM runs WHERE verdict = 'violated'"
+stored=$(sqlite3 tried/results.sqlite 'SELECT count(*) FROM runs')
 expect 1 "$@" --seeds 1..6 --guided --out tried --resume
+says "reused  *$stored runs"
 expect 1 "$@" --seeds 1..6 --guided --no-out
 expect 1 sh -c "$(grep -m1 ' run s.yaml' stdout)"
 
