@@ -115,13 +115,14 @@ local function settle(store)
 end
 
 -- Several tasks write in bursts. The number of entries and their bytes are limited, because each read has them all.
+-- So large entries are rare, and spread over the run.
 local function draw_shape(span, largest)
   local shape = {}
   shape.writers = choose{1, 2, 4, 8}
   shape.entries = choose{30, 100, 300, 600}
   shape.burst = math.min(choose{1, 1, 5, 25}, shape.entries // shape.writers)
   shape.size = choose{13, math.min(100, largest), largest}
-  shape.read_ms = choose{20, 200, 2000}
+  shape.read_ms = choose{20, 200, 200, 2000, 2000}
   shape.rest_ms = choose{0, 0, span // MS // 10, span // MS // 4}
   shape.write_ms = span // MS * choose{100, 100, math.random(10, 80)} // 100
   shape.silent = chance("50%") -- The reads end with the writes.
@@ -145,7 +146,8 @@ local function run(store, finish, largest)
   local function write()
     while pause(gap, stop) do
       for _ = 1, resting and 0 or shape.burst do
-        local size = bytes < BYTES_MAX and choose{13, math.random(13, shape.size), shape.size} or 13
+        local fits = bytes < BYTES_MAX and math.random(shape.entries * shape.size // 2) <= BYTES_MAX
+        local size = fits and choose{13, math.random(13, shape.size), shape.size} or 13
         local good, why = work.try(added.add, store, size)
         if good or not why:find("failed:") then bytes = bytes + size end
         if not good or now() >= stop then break end
