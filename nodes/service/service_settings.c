@@ -118,9 +118,9 @@ service_settings_keys(ServiceSettings *settings, ConfigKey *keys)
         {"snapshot_spacing", CONFIG_SIZE, &raft->snapshot_spacing, 0,
          UINT64_C(1) << 40,
          "The next Raft snapshot also waits until the log has grown by this "
-         "size or by the last snapshot's size, whichever is smaller. A node "
-         "keeps that part of the log in memory, too. If snapshot_threshold is "
-         "set, the default is 0."},
+         "size or by the last Raft snapshot's size, whichever is smaller. A "
+         "node keeps that part of the log in memory, too. If "
+         "snapshot_threshold is set, the default is 0."},
         {"snapshot_trailing", CONFIG_COUNT, &raft->snapshot_trailing, 0,
          UINT64_C(1) << 40,
          "Number of entries that stay in the log although a Raft snapshot "
