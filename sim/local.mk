@@ -28,12 +28,29 @@ include sim/search/local.mk
 include sim/cmd/local.mk
 
 if LINUX
-include sim/linux/local.mk
-include sim/seedbed_test/local.mk
+# Linux programs, with images and Compose.
+include sim/linux/util/local.mk
+include sim/linux/image/local.mk
+include sim/linux/compose/local.mk
+include sim/linux/hooks/local.mk
+include sim/linux/kernel/local.mk
+include sim/linux/carrier/local.mk
+include sim/linux/requests/local.mk
+include sim/linux/containers/local.mk
+include sim/linux/verdicts/local.mk
+include sim/linux/run/local.mk
+include sim/linux/verbs/local.mk
+
+# `seedbed test`.
+include sim/seedbed_test/stores/local.mk
+include sim/seedbed_test/stacks/local.mk
+include sim/seedbed_test/tries/local.mk
+include sim/seedbed_test/findings/local.mk
+include sim/seedbed_test/verbs/local.mk
 endif
 
 # What a model built out of tree includes. Installed headers are where they are
 # installed.
 nobase_pkginclude_HEADERS += %D%/linear_model.h
 
-EXTRA_DIST += %D%/README.md
+EXTRA_DIST += %D%/README.md %D%/linux/README.md %D%/seedbed_test/README.md

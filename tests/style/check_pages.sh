@@ -19,7 +19,7 @@ folders() {
 has_the_layers() {
     local layers folder previous=netmodel
 
-    layers=$(sed -n 's,^include \(sim/[a-z_]*\)/local.mk,\1,p' sim/local.mk)
+    layers=$(sed -n 's,^include \(sim/[a-z_/]*\)/local.mk,\1,p' sim/local.mk)
     for folder in $layers; do
         [ ! -f "$folder/README.md" ] ||
             grep -qF "up to \`$previous\`" "$folder/README.md" ||
@@ -27,8 +27,11 @@ has_the_layers() {
                 "layers up to \`$previous\`"
         previous=$folder
     done
-    [ "$layers" = "$(sed -n 's,^| \[\([a-z_]*\)\].*,sim/\1,p' sim/README.md)" ] ||
-        echo "sim/README.md:1: the order of the layers is not that of sim/local.mk"
+    for folder in $(xargs dirname <<<"$layers" | uniq); do
+        [ "$(grep -x "$folder/[a-z_]*" <<<"$layers")" = "$(sed -n \
+            "s,^| \[\([a-z_]*\)\].*,$folder/\1,p" "$folder/README.md" | grep -xF "$layers")" ] ||
+            echo "$folder/README.md:1: the order of the layers is not that of sim/local.mk"
+    done
 }
 
 # A reader gets to folder $1 from ARCHITECTURE.md, or from a folder above it.

@@ -80,35 +80,38 @@ is_narrow() {
         /[ \t]$/ { print FILENAME ":" FNR ": found a space at the end" }'
 }
 
-# Prints the folders of sim/: those of the core, then the two additions.
+# Prints the layers of sim/: those of the core, then those of the two additions.
 layers() {
-    sed -n 's,^include sim/\([a-z_]*\)/local.mk,\1,p' sim/local.mk 2>/dev/null | xargs
+    sed -n 's,^include \(sim/[a-z_/]*\)/local.mk,\1,p' sim/local.mk 2>/dev/null | xargs
 }
+
+# For awk, with `order` set to the layers. layer() is "" for a file outside of them.
+layer_functions='
+    function place(folder) { return index(" " order " ", " " folder " ") * (folder != "") }
+    function layer(path) {
+        while (!place(path) && sub(/\/?[^\/]+$/, "", path)) {}
+        return path
+    }'
 
 # proto -> nodes -> netmodel -> sim. The folders of sim/ are layers, too, in the
 # order of sim/local.mk; the headers directly in sim/ belong to the lowest. Only
 # host files know the hosts.
 is_layered() {
-    sources \( -name '*.[ch]' -o -name '*.def' \) | xargs -r awk -v order="$(layers)" '
+    sources \( -name '*.[ch]' -o -name '*.def' \) | xargs -r awk -v order="$(layers)" "$layer_functions"'
         BEGIN {
             rank["proto"] = 1; rank["nodes"] = 2; rank["netmodel"] = 3
             rank["sim"] = 4; rank["tests"] = 5
-            count = split(order, names, " ")
-            for (i = 1; i <= count; i++) {
-                layer[names[i]] = i
-            }
         }
-        FNR == 1 && split(FILENAME, from, "/") > 2 && from[1] == "sim" && !layer[from[2]] {
+        FNR == 1 && split(FILENAME, from, "/") > 2 && from[1] == "sim" && !layer(FILENAME) {
             print FILENAME ":1: found a folder that sim/local.mk lacks"
         }
         /^#include "/ {
             split($2, to, "\"")
             split(to[2], folder, "/")
             if (rank[folder[1]] > rank[from[1]] ||
-                (folder[1] == "sim" && from[1] == "sim" &&
-                 layer[folder[2]] > layer[from[2]])) {
+                (from[1] == "sim" && place(layer(to[2])) > place(layer(FILENAME)))) {
                 print FILENAME ":" FNR ": found " to[2] ", which is to the " \
-                    "right of " from[1] (from[1] == "sim" ? "/" from[2] : "")
+                    "right of " (layer(FILENAME) ? layer(FILENAME) : from[1])
             }
             if (to[2] ~ /^nodes\/(host|live)\// && from[1] == "nodes" &&
                 FILENAME !~ /\/(host|live|mycelium|tools?)\// &&
@@ -132,15 +135,16 @@ symbols() {
 # A declaration of its own must not let a file use a later layer. Two files have
 # names of the C library, and are not linked into the simulator.
 links_in_layers() {
-    symbols | grep '^sim/' | grep -vE '/clock_ahead.c|/base_string.c' | awk -v order=" $(layers) " '
-        { split($1, path, "/"); place = index(order, " " path[2] " ") }
-        $3 ~ /[UvVwW]/ { uses[$1 ":1: found " $2] = place }
-        $3 ~ /[TDBR]/ && (!($2 in home) || place < rank[$2]) { home[$2] = path[2]; rank[$2] = place }
+    symbols | grep '^sim/' | grep -vE '/clock_ahead.c|/base_string.c' |
+        awk -v order="$(layers)" "$layer_functions"'
+        { at = place(layer($1)) }
+        $3 ~ /[UvVwW]/ { uses[$1 ":1: found " $2] = at }
+        $3 ~ /[TDBR]/ && (!($2 in home) || at < rank[$2]) { home[$2] = layer($1); rank[$2] = at }
         END {
             for (use in uses) {
                 split(use, word, " ")
                 if (rank[word[3]] > uses[use]) {
-                    print use " of sim/" home[word[3]] ", which is to the right"
+                    print use " of " home[word[3]] ", which is to the right"
                 }
             }
         }' | sort

@@ -82,7 +82,8 @@ END
 for line in 'proto/x.h nodes/a.h' 'nodes/x.h netmodel/a.h' \
     'nodes/y.h sim/a.h' 'netmodel/x.h sim/a.h' 'sim/x.h tests/a.h' \
     'sim/util/x.h sim/engine/a.h' 'sim/y.h sim/util/a.h' \
-    'sim/cmd/x.h sim/linux/util/a.h' 'sim/engine/x.def sim/linux/a.h' \
+    'sim/cmd/x.h sim/linux/util/a.h' 'sim/engine/x.def sim/linux/image/a.h' \
+    'sim/linux/image/x.h sim/linux/kernel/base/a.h' \
     'sim/linux/verbs/x.h sim/seedbed_test/stores/a.h'; do
     expect "${line% *}" "${line% *}:2: found ${line#* }, which is to the right" <<END
 $spdx
@@ -90,6 +91,7 @@ $spdx
 END
 done
 expect sim/seedbed_test/verbs/last.h '' < <(echo "$spdx" && printf '#include "sim/%s/a.h"\n' cmd linux/run)
+expect sim/linux/stray/y.h 'sim/linux/stray/y.h:1: found a folder that' <<<"$spdx"
 expect sim/stray/x.h 'sim/stray/x.h:1: found a folder that sim/local.mk lacks' <<<"$spdx"
 expect nodes/z.h 'found nodes/host/ring.h in a step program' <<END
 $spdx
@@ -248,7 +250,7 @@ for weak in '' '__attribute__((weak))'; do
         $compiler -c -o "$work/built/$stem.o" "$work/tree/$stem.c"
     done
     "$top/tests/style/check_style.sh" "$work/tree" "$work/built" 2>&1 |
-        grep -q '^sim/util/pool.c:1: found image_x of sim/linux, which is to the right'
+        grep -q '^sim/util/pool.c:1: found image_x of sim/linux/image, which is to the right'
     report $? "a name of a later layer is not noticed: $weak"
 done
 
