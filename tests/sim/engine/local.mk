@@ -14,7 +14,6 @@ UNIT_TESTS += %D%/test_world
 SHELL_TESTS += %D%/test_client_clocks.sh
 SLOW_TESTS += %D%/test_client_faults.sh
 SLOW_TESTS += %D%/test_guided.sh
-SLOW_TESTS += %D%/test_guided_linux.sh
 SLOW_TESTS += %D%/test_large.sh
 SLOW_TESTS += %D%/test_orders.sh
 SLOW_TESTS += %D%/test_capacity.sh

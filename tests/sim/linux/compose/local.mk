@@ -19,3 +19,4 @@ SLOW_TESTS += %D%/test_compose_tools.sh
 EXTRA_DIST += %D%/containers.sh
 SLOW_TESTS += %D%/test_compose_networks.sh
 SLOW_TESTS += %D%/test_compose_namespaces.sh
+SHELL_TESTS += %D%/test_compose_mounts.sh
