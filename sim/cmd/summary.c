@@ -184,7 +184,6 @@ print_refusals(FILE *stream, const RunResult *result)
     }
 }
 
-/* Omits the lines about elections and clients if the run had none. */
 static void
 print_omitted(FILE *stream, const RunResult *result)
 {

@@ -36,7 +36,7 @@ typedef struct Active {
     uint8_t *watched;     /* the hosts at which it waits for a point, or NULL */
     NodeId reached_by;    /* the first host at its point, or 0 */
     SimTime reached_at;
-    const char *hit; /* the function of a stall, interned; or NULL */
+    const char *hit; /* the function of a freeze, interned; or NULL */
     WorldWaits waits;
     NodeId replaces; /* the node for which an upgrade of images waits, or 0 */
     bool started;    /* the node `replaces` has started again */
