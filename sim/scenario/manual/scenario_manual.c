@@ -446,7 +446,9 @@ append_criteria(GString *out)
         "(such a fault begins), `heal` (no fault is active any more) or "
         "`last-change`. `last-change` means that a fault starts or ends, and "
         "no other fault does so within TIME. If the run ends too soon after "
-        "the final change, `last-change` is not judged.");
+        "the final change, `last-change` is not judged. A quantile may be up "
+        "to 0.8 % too high; seedbed-output(7) explains the values of "
+        "metrics.");
     g_string_append(out, ".PP\n");
     append_text(
         out,
