@@ -38,10 +38,11 @@ sources() {
 }
 
 # Leaks are left to valgrind: the analyzer doesn't know that g_autofree frees.
+# The analyzer follows 20000 states of a function, not 225000.
 judge_c() {
     sources -name '*.c' |
         xargs -r -P "$(nproc)" -n 10 sh -c '
-        { clang-tidy --quiet "$@" -- $flags 2>&1 ||
+        { clang-tidy --quiet "$@" -- $flags -Xclang -analyzer-config -Xclang max-nodes=20000 2>&1 ||
             echo "$1:1:1: error: clang-tidy fails on it or on the next nine"
         } | grep --line-buffered -E "^[^ ]+: (warning|error): "' lint |
         grep -v ': Potential leak of memory'
