@@ -9,8 +9,8 @@ set -eu
 
 list() (
     cd "$(dirname "$0")/.."
-    files=$(find ./*.md docs netmodel nodes packaging plots proto sim tests \
-        \( -name node_modules -o -name out \) -prune -o -type f \
+    files=$(find README.md ARCHITECTURE.md HACKING.md docs netmodel nodes packaging plots proto sim tests \
+        \( -name node_modules -o -name out -o -name '.*' \) -prune -o -type f \
         \( -name '*.md' -o -path 'docs/pictures/*' -o -path 'proto/*.proto' \) -print)
     {
         echo "$files"

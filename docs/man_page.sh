@@ -16,8 +16,13 @@ markdown=$(sed -E '
     1d
     s/<a id="[^"]*"><.a>//
     s/^  ```[a-z]+$/&\n  IN-LIST-ITEM/
-    s,\[([^]]*)\]\(\.\./([A-Za-z/-]+\.md)[^)]*\),"\1": `docs/\2` in the sources\, or `/usr/share/doc/seedbed/docs/\2` from the package seedbed-doc,g
+    s,\[(docs/[^]]*)\]\([^)]*\),\1,g
+    s,\[([^]]*)\]\(\.\./([A-Za-z/-]+\.md)[^)]*\),\1 (docs/\2),g
     ' "$1")
+case $markdown in *docs/*) markdown="$markdown
+
+The folder docs is in share/doc/seedbed, beside share/man. On Debian, the package seedbed-doc has it." ;;
+esac
 
 roff=$(printf '%s\n' "$markdown" | "${LOWDOWN:-lowdown}" -tman \
     -M shiftheadinglevelby=-1 --nroff-nolinks --out-no-smarty \

@@ -31,6 +31,9 @@ function word(s,    before, after, page) {
         after = substr(s, RSTART)
         s = substr(s, 1, RSTART - 1)
     }
+    if (s ~ /^docs\/.*\.md$/) {
+        return before "[" s "](.." substr(s, 5) ")" after
+    }
     if (s ~ /^--[a-z]|[_$]|[a-z]([a-z]\.[a-z]|=)|\[\]\./ && s !~ /['(]/) {
         return before "`" s "`" after
     }

@@ -14,8 +14,11 @@ site=$(realpath -m "${1:?FOLDER is missing}")
 export SITE_PAGES PYTHONDONTWRITEBYTECODE=1
 SITE_PAGES=$(mktemp -d)
 trap 'rm -r "$SITE_PAGES"' EXIT
+trap 'exit 130' INT TERM HUP
 
 "$here/../copy_manual.sh" "$SITE_PAGES"
+check() (cd "$1" && perl "$here/../../tests/docs/check_links.pl")
+check "$SITE_PAGES"
 mkdocs build --quiet --config-file "$here/mkdocs.yml" --site-dir "$site"
-(cd "$site" && perl "$here/../../tests/docs/check_links.pl")
+check "$site"
 echo "open $site/index.html"

@@ -39,7 +39,8 @@ def plain(text: str) -> str:
 
 
 def title(name: str) -> str:
-    return plain(HEADING.findall(pages[name])[0][2])
+    heading = HEADING.search(pages[name])
+    return plain(heading[3]) if heading else name
 
 
 def url(name: str) -> str:
@@ -80,7 +81,7 @@ def split(name: str) -> None:
             pages[name] += section
             continue
         part = f"{name[:-3]}/{anchor}.md"
-        words = re.sub(r"^[A-Z]{2}[A-Z ]*", lambda capitals: capitals[0].capitalize(), words)
+        words = re.sub(r"^[A-Z]{2}[A-Z ]*", lambda capitals: capitals[0].capitalize(), words).replace("linux", "Linux")
         pages[part] = HEADING.sub(f'<h1 id="{anchor}">{words}</h1>', section, 1)
         parts[name].append(part)
         moved.update({f"{name}#{inner[1]}": part for inner in HEADING.findall(section)})
@@ -103,11 +104,12 @@ def navigation(text: str) -> list[dict[str, Any]]:
 
 def on_config(config: Any) -> None:
     top = Path(config.docs_dir)
+    manual = {str(file.relative_to(top)) for file in top.glob("docs/**/*.md")}
     for file in sorted(top.rglob("*.*")) + [top / "LICENSE", top / "debian-packages"]:
         name = str(file.relative_to(top))
         if file.suffix == ".md":
             pages[name] = render(name, file.read_text())
-        elif file.suffix not in (".png", ".svg"):
+        elif file.suffix not in (".png", ".svg", ".jpg", ".jpeg", ".gif"):
             # A browser would download a source file instead of showing it.
             pages[name + ".md"] = render(name, f"# `{name}`\n``````\n{file.read_text()}``````")
             file.unlink()
@@ -125,6 +127,8 @@ def on_config(config: Any) -> None:
     config.nav = [{"Seedbed": "README.md"}, {"Contents": "docs/README.md"}] + [
         {plain(HEADING.findall(section)[0][2]): navigation(section)}
         for section in re.split(r"(?=<h2 )", pages["docs/README.md"])[1:]]
+    for name in manual - {"docs/README.md", *searched}:
+        raise SystemExit(f"{name}:1: found no link to it in docs/README.md")
 
 
 def on_page_content(_: str, page: Any, **__: Any) -> str:
@@ -162,5 +166,6 @@ def on_post_build(config: Any) -> None:
             sections.append({"url": f"{url(name)}#{anchor}", "text": plain(re.sub(r"(?<!>)\n", " ", text)),
                              "title": title(name) + f" › {plain(words)}" * (level != "1")})
     Path(config.site_dir, "sections.js").write_text(f"window.sections = {json.dumps(sections)};")
-    # Its links would need the site's address.
-    Path(config.site_dir, "404.html").unlink()
+    # These would need the site's address.
+    for name in ("404.html", "sitemap.xml", "sitemap.xml.gz"):
+        Path(config.site_dir, name).unlink()

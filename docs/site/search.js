@@ -29,7 +29,7 @@
     const hits = wanted.length > 0 ? index.query(all => all.term(wanted, {usePipeline: false})) : [];
     const found = hits.map(({ref, score, matchData}) => {
         const section = sections[ref], share = Object.keys(matchData.metadata).length / wanted.length;
-        const named = section.title.split(" › ").pop().split(/[ ,]/).includes(query.trim());
+        const named = ` ${section.title.split(" › ").pop().replace(/,/g, "")} `.includes(` ${query.trim()} `);
         const weight = /reference\/.*\//.test(section.url) ? 0.75 : section.url.includes("reference/") ? 0.5 : 1;
 
         // An entry with the query's name comes first. Then come guides, verbs and keys, and other man pages.
@@ -37,7 +37,7 @@
     });
 
     document.querySelector("#ask input").setAttribute("value", query);
-    results.textContent = found.length > 0 ? "" : "No page has these words.";
+    results.textContent = found.length > 0 ? "" : "Nothing was found. The pages of the source folders are not searched.";
     for (const {url, title, text} of found.sort((a, b) => b.score - a.score).slice(0, 20)) {
         const best = text.split(/\n|(?<=\.) /).filter(part => part.includes(" ")).sort((a, b) => matches(b) - matches(a));
 

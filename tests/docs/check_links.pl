@@ -47,6 +47,7 @@ sub mistake {
     my ($path, $anchor) = split /#/, $link, 2;
     my $file = $path eq '' ? $page : dirname($page) . "/$path";
 
+    $file .= '/index.html' if -d $file && $page =~ /\.html$/;
     return 'no such file' if !-e $file;
     return if !defined $anchor || $file !~ /\.(md|html)$/;
     $anchors_of{$file} //= anchors($file);
