@@ -164,32 +164,44 @@ make_value(const Load *load, uint64_t owner, uint64_t number,
     return slice_of(words, KV_LOAD_VALUE_BYTES);
 }
 
+/* Sends the client's latest request. */
+static void
+send_request(const Load *load, const Client *client)
+{
+    uint64_t owner = (uint64_t)(client - load->clients);
+    uint64_t number = client->write_count - MAX(client->read_count, 1);
+    uint64_t words[KV_LOAD_VALUE_BYTES / 8];
+    char key[KEY_BYTES + 1] = "k00000-0000";
+    KvRequest request = {.id = client->id, .key = slice_of(key, KEY_BYTES)};
+
+    if (client->read_count == 0) {
+        request.verb = KV_VERB_WRITE;
+        request.value = make_value(load, owner, number, words);
+    }
+    put_digits(key + 1, 5, owner);
+    put_digits(key + 7, 4, number % KV_LOAD_KEYS);
+    put_request(client->connection, &request);
+}
+
 /* Sends the next write, or after the end of the time the next read. */
 static void
 ask(Load *load, Client *client)
 {
-    uint64_t owner = (uint64_t)(client - load->clients), number;
-    uint64_t words[KV_LOAD_VALUE_BYTES / 8];
-    char key[KEY_BYTES + 1] = "k00000-0000";
-    KvRequest request = {.key = slice_of(key, KEY_BYTES)};
+    uint64_t owner = (uint64_t)(client - load->clients);
 
     if (load->now < load->until) {
-        number = client->write_count++;
-        request.verb = KV_VERB_WRITE;
-        request.value = make_value(load, owner, number, words);
+        client->write_count++;
     } else if (client->read_count < MIN(READS_BACK, client->write_count)) {
-        number = client->write_count - ++client->read_count;
+        client->read_count++;
     } else {
         client->id = 0;
         load->waiting--;
         return;
     }
-    put_digits(key + 1, 5, owner);
-    put_digits(key + 7, 4, number % KV_LOAD_KEYS);
-    request.id = client->id =
+    client->id =
         (client->write_count + client->read_count) * load->client_count + owner;
     client->sent_at = load->now;
-    put_request(client->connection, &request);
+    send_request(load, client);
 }
 
 static void
@@ -201,6 +213,11 @@ on_answer(Load *load, const ServiceReply *reply)
 
     if (reply->id == 0 || reply->id != client->id) {
         errx(1, "the node answered a request that does not wait");
+    }
+    /* A pause of the machine is enough for this. The latency includes it. */
+    if (reply->status == SERVICE_BUSY) {
+        send_request(load, client);
+        return;
     }
     if (reply->status != SERVICE_OK) {
         errx(1, "the node answered: %s", service_wire_statuses[reply->status]);
