@@ -10,7 +10,7 @@ BASE_CPPFLAGS += -DGLIB_VERSION_MIN_REQUIRED=GLIB_VERSION_2_68 \
 	-DJSON_VERSION_MAX_ALLOWED=JSON_VERSION_1_6
 AM_CPPFLAGS = $(BASE_CPPFLAGS) $(PRECOMPILED) $(BANNED) \
 	-include $(top_srcdir)/nodes/cold.h
-AM_CFLAGS = -std=gnu11 -ffp-contract=off -fPIC -fvisibility=hidden \
+AM_CFLAGS = -std=gnu23 -ffp-contract=off -fPIC -fvisibility=hidden \
 	-fno-strict-aliasing -fno-plt $(WARN_CFLAGS) $(SANITIZE_CFLAGS) \
 	$(GLIB_CFLAGS) $(JSON_CFLAGS) $(PROTOBUFC_CFLAGS) $(SQLITE_CFLAGS) \
 	$(UV_CFLAGS) $(OPENSSL_CFLAGS) $(LUA_CFLAGS) $(MOVES_CFLAGS) $(LTO) \
@@ -19,7 +19,7 @@ AM_LDFLAGS = -Wl,-z,now -Wl,--build-id $(SANITIZE_CFLAGS) $(SANITIZE_HOOKS) \
 	$(MOVES_CFLAGS) $(LTO_LINK)
 
 # Generated code is exempt from our warnings.
-PROTO_CFLAGS = -std=gnu11 -fPIC $(SANITIZE_CFLAGS) $(PROTOBUFC_CFLAGS) $(LEVEL)
+PROTO_CFLAGS = -std=gnu23 -fPIC $(SANITIZE_CFLAGS) $(PROTOBUFC_CFLAGS) $(LEVEL)
 
 bin_PROGRAMS =
 pkglibexec_PROGRAMS =
@@ -35,7 +35,8 @@ BUILT_SOURCES =
 ARFLAGS = cr
 CLEANFILES =
 EXTRA_DIST = LICENSE README.md ARCHITECTURE.md HACKING.md autogen.sh \
-	debian-packages .clang-format .clang-tidy .luacheckrc .gitattributes .ci/run .ci/skips \
+	debian-packages .clang-format .clang-tidy .luacheckrc .gitattributes \
+	.python-version .ci/gcc .ci/run .ci/skips \
 	.github/workflows/change.yml .github/workflows/nightly.yml \
 	.github/workflows/release.yml .github/workflows/site.yml action.yml
 
@@ -63,7 +64,7 @@ FAST_LINKER = $(if $(shell command -v ld.lld),-fuse-ld=lld)
 nodes/%.o netmodel/%.o sim/%.o tests/bench/%.o: LTO = $(LTO_CFLAGS) $(TRAINING)
 seedbed$(EXEEXT) seedbed-node$(EXEEXT) mycelium-broker$(EXEEXT) tests/bench/%: \
 	LTO_LINK = $(LTO_CFLAGS) $(TRAINING)
-WITHOUT_LTO = $(OBJCOPY) -R '.gnu.lto_*' -R '.gnu.debuglto_*'
+WITHOUT_LTO = $(OBJCOPY) -R '.gnu.lto_*' -R '.gnu.debuglto_*' -R .llvm.lto
 libseedbed-node.a libseedbed-service.a: RANLIB = $(WITHOUT_LTO)
 
 # --enable-quick optimises a little, and only what runs for long. The simulator
@@ -139,7 +140,7 @@ compile_commands.json: $(BUILT_SOURCES)
 lint: $(BUILT_SOURCES) tests/nodes/declared/node/bank.pb-c.c \
 	tests/nodes/declared/node/notes.pb-c.c \
 	tests/nodes/json/sample.pb-c.c
-	@bash $(top_srcdir)/tests/style/lint.sh $(abs_top_srcdir) -std=gnu11 \
+	@bash $(top_srcdir)/tests/style/lint.sh $(abs_top_srcdir) -std=gnu23 \
 	  -D_GNU_SOURCE -DBENCH_TRAINED=0 '-DBENCH_SOURCE_TOP=""' \
 	  '-DSANITIZER_REPORTS=""' \
 	  -I$(abs_top_srcdir) -include $(abs_top_srcdir)/nodes/cold.h \
@@ -189,7 +190,7 @@ if FUZZ
 	    >$$fuzzer.log 2>&1 || { tail -n 40 $$fuzzer.log; exit 1; }; \
 	done
 else
-	@echo "make fuzz: configure with --enable-fuzz CC=clang" >&2; exit 1
+	@echo "make fuzz: configure with --enable-fuzz CC=clang-22" >&2; exit 1
 endif
 
 # Many seeds of every scenario, for a night: `make soak SEEDS=1..100000`. Goes

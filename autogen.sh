@@ -23,6 +23,10 @@ fail() {
     exit 1
 }
 
+has_gcc_16() {
+    version=$("${CC:-gcc}" -dumpfullversion 2>/dev/null) && [ "${version%%.*}" -ge 16 ]
+}
+
 # The packages of a list, demo, check or all, and others.
 packages() {
     case $1 in
@@ -69,6 +73,9 @@ install_missing() {
     missing=
     for package in $(packages "$@"); do
         if [ "$package" = prometheus ] && command -v promtool >/dev/null; then
+            continue
+        fi
+        if [ "$package" = clang-22 ] && has_gcc_16; then
             continue
         fi
         # All versions share one service, which may be in use.
@@ -208,11 +215,13 @@ check-all)
     run_tests check-all
     ;;
 fastest)
+    has_gcc_16 || fail "this build needs GCC 16 or later, as gcc or in CC"
     install_missing demo
     build build-fastest --disable-quick trained
     echo "the program is $top/build-fastest/seedbed"
     ;;
 tarball)
+    has_gcc_16 || fail "this build needs GCC 16 or later, as gcc or in CC"
     install_missing demo patchelf
     # It ships no debug information and no static library, so machine code is made only
     # at the link. --enable-quick supplies the precompiled headers and the list of cold code.

@@ -16,8 +16,19 @@ AM_CONDITIONAL([QUICK],[test "x$enable_quick" = xyes])
 dnl Unless told otherwise. -O3 is worth 4 % of a Raft run. A quick build takes
 dnl its levels from Makefile.am.
 AS_IF([test "x$enable_quick" = xyes],[: ${CFLAGS=""}],[: ${CFLAGS="-g -O3"}])
+
+dnl The code is C23. Debian 12 has no GCC 16, but it has Clang 22.
+seedbed_is_new() {
+  printf '%s\n' '#if __GNUC__ < 16 && __clang_major__ < 22' '#error' '#endif' |
+    $[]1 -E - >/dev/null 2>&1
+}
+for seedbed_cc in gcc gcc-16 clang clang-22; do
+  test -z "$CC$host_alias" && seedbed_is_new $seedbed_cc && CC=$seedbed_cc
+done
 AC_USE_SYSTEM_EXTENSIONS
 AC_PROG_CC
+seedbed_is_new "$CC" ||
+  AC_MSG_ERROR([$CC is too old: set CC to GCC 16 or Clang 22, or a later one (Debian package clang-22)])
 AM_PROG_AR
 AC_PROG_RANLIB
 AC_CHECK_TOOL([OBJCOPY],[objcopy],[objcopy])
@@ -134,8 +145,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
      [AC_MSG_RESULT([yes])],
      [AC_MSG_RESULT([no])
       AC_MSG_ERROR([--enable-fuzz needs libFuzzer, which comes with clang:
-   ../configure --enable-fuzz CC=clang
-   (Debian packages: clang libclang-rt-dev)])])
+   ../configure --enable-fuzz CC=clang-22
+   (Debian packages: clang-22 libclang-rt-22-dev)])])
    CFLAGS=$seedbed_save_cflags])
 AM_CONDITIONAL([FUZZ],[test "x$enable_fuzz" = xyes])
 
@@ -248,7 +259,7 @@ AC_MSG_NOTICE([
     planted bugs   $enable_bugs   (--enable-bugs)
     sanitizers     $enable_sanitize   (--enable-sanitize)
     link-time opt. $enable_lto   (--disable-lto)
-    fuzz targets   $enable_fuzz   (--enable-fuzz CC=clang)
+    fuzz targets   $enable_fuzz   (--enable-fuzz CC=clang-22)
     gnuplot        $seedbed_gnuplot
     tshark         $seedbed_tshark
 

@@ -68,7 +68,9 @@ for library in libarchive.so.13 "$(sed -n 's/.*PCAP_SONAME "\(.*\)"/\1/p' config
 done
 {
     printf '%s\n' "${late[@]}"
-    ldd "${programs[@]}" "${late[@]}" | sed -n 's,^[^/]*\(/.*\) (0x.*,\1,p'
+    # Another compiler may have put its own libraries before Debian's.
+    LD_LIBRARY_PATH=/usr/lib/x86_64-linux-gnu ldd "${programs[@]}" "${late[@]}" |
+        sed -n 's,^[^/]*\(/.*\) (0x.*,\1,p'
 } | sort -u | while read -r library; do
     cp "$library" "$libraries"
     package=$(package_of "$library")

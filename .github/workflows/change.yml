@@ -24,6 +24,8 @@ jobs:
         with:
           # Tests take earlier releases from the history.
           fetch-depth: 0
+      - uses: mamba-org/setup-micromamba@v2
+      - run: .ci/gcc
       - run: .ci/run
 
   platform:
@@ -34,6 +36,8 @@ jobs:
           apt-get update && apt-get install -y ca-certificates git zstd
           git config --global --add safe.directory "$PWD"
       - uses: actions/checkout@v7
+      - uses: mamba-org/setup-micromamba@v2
+      - run: .ci/gcc
       - name: build
         timeout-minutes: 30
         run: |

@@ -25,6 +25,8 @@ jobs:
           apt-get update && apt-get install -y ca-certificates git zstd
           git config --global --add safe.directory "$PWD"
       - uses: actions/checkout@v7
+      - uses: mamba-org/setup-micromamba@v2
+      - run: .ci/gcc
       - name: packages
         run: ./autogen.sh setup
       - name: build
@@ -85,6 +87,7 @@ jobs:
           # Tests take earlier releases from the history.
           fetch-depth: 0
       - uses: mamba-org/setup-micromamba@v2
+      - run: .ci/gcc
       - name: the steps that earlier nights have reached
         uses: actions/cache/restore@v6
         with:
@@ -111,6 +114,8 @@ jobs:
           apt-get update && apt-get install -y ca-certificates git zstd
           git config --global --add safe.directory "$PWD"
       - uses: actions/checkout@v7
+      - uses: mamba-org/setup-micromamba@v2
+      - run: .ci/gcc
       - name: packages
         run: ./autogen.sh setup
       - name: build

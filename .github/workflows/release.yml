@@ -17,6 +17,8 @@ jobs:
     steps:
       - run: apt-get update && apt-get install -y ca-certificates gh git
       - uses: actions/checkout@v7
+      - uses: mamba-org/setup-micromamba@v2
+      - run: .ci/gcc
       - name: build
         run: |
           head -n 1 debian/changelog | grep -F "(${GITHUB_REF_NAME#v})" ||

@@ -8,7 +8,7 @@
 set -eu
 
 if [ -z "$1" ]; then
-    echo "make trained: needs gcc 10 or later, see what configure said" >&2
+    echo "make trained: needs GCC 16 or later, see what configure said" >&2
     exit 1
 fi
 : "${MAKE:=make}"

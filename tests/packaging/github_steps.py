@@ -53,7 +53,7 @@ def use(step):
             shutil.copytree(path, stored, copy_function=shutil.copyfile,
                             ignore=shutil.ignore_patterns(".*"))
     else:
-        assert step["uses"] == "actions/checkout@v7"
+        assert step["uses"] in ("actions/checkout@v7", "mamba-org/setup-micromamba@v2")
     return {}
 
 

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Each installed header compiles alone, and its functions and variables link
-# with the flags that docs/simulate/own-program.md gives for it.
+# Each installed header compiles alone as C11, and its functions and variables
+# link with the flags that docs/simulate/own-program.md gives for it.
 # `make installcheck` runs this in the build folder.
 #
 #     link_headers.sh DESTDIR PKGCONFIGDIR PKGINCLUDEDIR
@@ -33,7 +33,7 @@ for header in $headers; do
         grep -oE '^extern .*|\w+\(' | grep -oE '\w+' | sort -u | comm -12 - defined |
         tee -a all | sed 's/.*/const void *use_& = \&&;/' >uses
     cat uses >>use.c
-    ${CC:-cc} ${CFLAGS:-} -o use use.c $(pkg-config --cflags --libs $package) || {
+    ${CC:-cc} -std=gnu11 ${CFLAGS:-} -o use use.c $(pkg-config --cflags --libs $package) || {
         echo "$header: does not link with \`pkg-config $package\`" >&2
         status=1
     }

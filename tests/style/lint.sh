@@ -15,7 +15,7 @@
 set -u
 export LC_ALL=C
 
-for tool in clang-tidy shellcheck luacheck pyflakes3 mypy eslint tsc; do
+for tool in clang-tidy-22 shellcheck luacheck pyflakes3 mypy eslint tsc; do
     package=${tool/luacheck/lua-check}
     command -v "$tool" >/dev/null || {
         echo "lint: found no $tool; install the Debian package" \
@@ -42,7 +42,7 @@ sources() {
 judge_c() {
     sources -name '*.c' |
         xargs -r -P "$(nproc)" -n 10 sh -c '
-        { clang-tidy --quiet "$@" -- $flags -Xclang -analyzer-config -Xclang max-nodes=20000 2>&1 ||
+        { clang-tidy-22 --quiet "$@" -- $flags -Xclang -analyzer-config -Xclang max-nodes=20000 2>&1 ||
             echo "$1:1:1: error: clang-tidy fails on it or on the next nine"
         } | grep --line-buffered -E "^[^ ]+: (warning|error): "' lint |
         grep -v ': Potential leak of memory'

@@ -8,7 +8,7 @@ set -u
 top=${srcdir:-$(dirname "$0")/../..}
 top=$(cd "$top" && pwd) || exit 99
 . "$top/tests/helpers/skip.sh"
-requires clang-tidy shellcheck luacheck mypy eslint tsc
+requires clang-tidy-22 shellcheck luacheck mypy eslint tsc
 work=$(mktemp -d) || exit 99
 trap 'rm -rf "$work"' EXIT
 failed=0
@@ -18,7 +18,7 @@ expect() {
     local said status
 
     said=$(PATH=${3:-$PATH} "$BASH" "$top/tests/style/lint.sh" "$work/tree" \
-        -std=gnu11 2>&1)
+        -std=gnu23 2>&1)
     status=$?
     # shellcheck disable=SC2053  # a pattern
     [ "$status" = "$1" ] && [[ $said == $2 ]] && return
@@ -60,17 +60,17 @@ echo tests/bad.sh >"$work/only"
 LINT_ONLY=$work/only expect 1 'tests/bad.sh:2:*'
 rm "$work/tree/tests/bad.sh"
 
-printf '#!/bin/sh\nexit 3\n' >"$work/tools/clang-tidy"
-chmod +x "$work/tools/clang-tidy"
+printf '#!/bin/sh\nexit 3\n' >"$work/tools/clang-tidy-22"
+chmod +x "$work/tools/clang-tidy-22"
 expect 1 'nodes/good.c:1:1: error: clang-tidy fails*lint: 1 mistakes' \
     "$work/tools:$PATH"
-mv "$work/tools/clang-tidy" "$work/tools/shellcheck"
+mv "$work/tools/clang-tidy-22" "$work/tools/shellcheck"
 expect 1 'tests/good.sh:1:1: error: shellcheck fails*lint: 1 mistakes' \
     "$work/tools:$PATH"
-mv "$work/tools/shellcheck" "$work/tools/clang-tidy"
+mv "$work/tools/shellcheck" "$work/tools/clang-tidy-22"
 expect 255 'lint: found no shellcheck; install the Debian package shellcheck' \
     "$work/tools"
-expect 255 'lint: found no clang-tidy; install the Debian package clang-tidy' \
+expect 255 'lint: found no clang-tidy-22; install the Debian package clang-tidy-22' \
     "$work/tree"
 
 [ "$failed" = 0 ]

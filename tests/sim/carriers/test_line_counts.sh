@@ -52,6 +52,6 @@ counts gcc gcov inline node.so -shared
 counts gcc gcov process node.so -shared
 counts gcc gcov process node
 
-requires clang llvm-cov
-counts clang 'llvm-cov gcov' inline node.so -shared
-counts clang 'llvm-cov gcov' process node
+requires clang-22 llvm-cov-22
+counts clang-22 'llvm-cov-22 gcov' inline node.so -shared
+counts clang-22 'llvm-cov-22 gcov' process node

@@ -8,6 +8,6 @@
 # SOURCE PROGRAM [FLAG...]: without the build's flags, such as those of sanitizers.
 compile() {
     compiled=$1 && shift
-    gcc -std=gnu11 -D_GNU_SOURCE -O1 -g -pthread "$compiled" -o "$@" ||
+    gcc -D_GNU_SOURCE -O1 -g -pthread "$compiled" -o "$@" ||
         fail "cannot compile $compiled"
 }

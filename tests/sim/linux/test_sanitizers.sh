@@ -7,7 +7,7 @@ set -eu
 works gcc address
 works gcc thread
 [ "$(sample_or_all no yes)" = yes ] || exit 0
-requires clang
+requires clang-22
 for each in address thread leak; do
-    works clang $each
+    works clang-22 $each
 done
