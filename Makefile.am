@@ -10,7 +10,8 @@ BASE_CPPFLAGS += -DGLIB_VERSION_MIN_REQUIRED=GLIB_VERSION_2_68 \
 	-DJSON_VERSION_MAX_ALLOWED=JSON_VERSION_1_6
 AM_CPPFLAGS = $(BASE_CPPFLAGS) $(PRECOMPILED) $(BANNED) \
 	-include $(top_srcdir)/nodes/cold.h
-AM_CFLAGS = -std=gnu23 -ffp-contract=off -fPIC -fvisibility=hidden \
+DIALECT = -std=gnu23 $(UNION_CFLAGS)
+AM_CFLAGS = $(DIALECT) -ffp-contract=off -fPIC -fvisibility=hidden \
 	-fno-strict-aliasing -fno-plt $(WARN_CFLAGS) $(SANITIZE_CFLAGS) \
 	$(GLIB_CFLAGS) $(JSON_CFLAGS) $(PROTOBUFC_CFLAGS) $(SQLITE_CFLAGS) \
 	$(UV_CFLAGS) $(OPENSSL_CFLAGS) $(LUA_CFLAGS) $(MOVES_CFLAGS) $(LTO) \
@@ -19,7 +20,7 @@ AM_LDFLAGS = -Wl,-z,now -Wl,--build-id $(SANITIZE_CFLAGS) $(SANITIZE_HOOKS) \
 	$(MOVES_CFLAGS) $(LTO_LINK)
 
 # Generated code is exempt from our warnings.
-PROTO_CFLAGS = -std=gnu23 -fPIC $(SANITIZE_CFLAGS) $(PROTOBUFC_CFLAGS) $(LEVEL)
+PROTO_CFLAGS = $(DIALECT) -fPIC $(SANITIZE_CFLAGS) $(PROTOBUFC_CFLAGS) $(LEVEL)
 
 bin_PROGRAMS =
 pkglibexec_PROGRAMS =
@@ -131,7 +132,8 @@ format:
 # With -B instead of -W, make would really empty the files of dependencies.
 CLEANFILES += compile_commands.json
 compile_commands.json: $(BUILT_SOURCES)
-	@$(MAKE) -n V=1 PRECOMPILED= MOVES_CFLAGS= LTO= $$($(FIND_C) | sed 's/^/-W/') \
+	@$(MAKE) -n V=1 PRECOMPILED= MOVES_CFLAGS= UNION_CFLAGS= LTO= \
+	  $$($(FIND_C) | sed 's/^/-W/') \
 	  all-am $(check_PROGRAMS) $(EXTRA_PROGRAMS) | \
 	sed -n -e 's,`test -f [^`]*`,$(top_srcdir)/,; s/ -MT .* -c / -c /' \
 	  -e 's/ &&\\$$//; /pb-c\.c$$/d; / -c -o .*\.c$$/p' | \

@@ -104,33 +104,35 @@ AS_IF([test "x$enable_lto" = xyes],
 AC_SUBST([LTO_CFLAGS])
 AC_SUBST([LTO_OFF])
 
+dnl SEEDBED_TRY_FLAGS(VARIABLE, ABILITY): empties it unless the compiler takes it.
+AC_DEFUN([SEEDBED_TRY_FLAGS],
+  [AC_MSG_CHECKING([whether $CC $2])
+   seedbed_save_cflags=$CFLAGS
+   CFLAGS="$CFLAGS -Werror $[]$1"
+   AC_COMPILE_IFELSE([AC_LANG_PROGRAM([],[])],[AC_MSG_RESULT([yes])],
+     [AC_MSG_RESULT([no])
+      $1=])
+   CFLAGS=$seedbed_save_cflags
+   AC_SUBST([$1])])
+
 dnl gcc copies and clears a struct of more than a few words with `rep movs` and
 dnl `rep stos`, which take 30 cycles to begin: plain moves of 16 bytes are worth
 dnl 13 % of a Raft run.
 MOVES_CFLAGS="-mmemcpy-strategy=vector_loop:256:noalign,libcall:-1:noalign -mmemset-strategy=vector_loop:256:noalign,libcall:-1:noalign"
-AC_MSG_CHECKING([whether $CC takes a strategy for small copies])
-seedbed_save_cflags=$CFLAGS
-CFLAGS="$CFLAGS -Werror $MOVES_CFLAGS"
-AC_COMPILE_IFELSE([AC_LANG_PROGRAM([],[])],[AC_MSG_RESULT([yes])],
-  [AC_MSG_RESULT([no])
-   MOVES_CFLAGS=])
-CFLAGS=$seedbed_save_cflags
-AC_SUBST([MOVES_CFLAGS])
+SEEDBED_TRY_FLAGS([MOVES_CFLAGS],[takes a strategy for small copies])
+
+dnl In gcc, {0} clears only the first member of a union. But protobuf-c begins
+dnl each oneof so, and then reads its other members.
+UNION_CFLAGS=-fzero-init-padding-bits=unions
+SEEDBED_TRY_FLAGS([UNION_CFLAGS],[can clear whole unions])
 
 dnl For `make trained`: the compiler knows from a run what is hot, and what was
 dnl not in that run it treats as usual.
 TRAIN_CFLAGS="-fprofile-generate -fprofile-update=single"
 TRAINED_CFLAGS="-fprofile-use -fprofile-partial-training -Wno-missing-profile -Wno-coverage-mismatch -Wno-maybe-uninitialized"
-AC_MSG_CHECKING([whether $CC can be trained])
-seedbed_save_cflags=$CFLAGS
-CFLAGS="$CFLAGS -Werror $TRAINED_CFLAGS"
-AC_COMPILE_IFELSE([AC_LANG_PROGRAM([],[])],[AC_MSG_RESULT([yes])],
-  [AC_MSG_RESULT([no])
-   TRAIN_CFLAGS=
-   TRAINED_CFLAGS=])
-CFLAGS=$seedbed_save_cflags
+SEEDBED_TRY_FLAGS([TRAINED_CFLAGS],[can be trained])
+test -n "$TRAINED_CFLAGS" || TRAIN_CFLAGS=
 AC_SUBST([TRAIN_CFLAGS])
-AC_SUBST([TRAINED_CFLAGS])
 
 AS_IF([test "x$enable_fuzz" = xyes],
   [AC_MSG_CHECKING([whether $CC links -fsanitize=fuzzer])

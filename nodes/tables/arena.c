@@ -29,10 +29,12 @@ arena_alloc(Arena *arena, size_t size)
     return memset(effects_alloc(&arena->blocks, size), 0, size);
 }
 
+/* protobuf-c reads all members of a new oneof. But with gcc, a user's generated
+ * code clears only the first one. */
 static void *
 allocate(void *arena, size_t size)
 {
-    return effects_alloc(&((Arena *)arena)->blocks, size);
+    return arena_alloc(arena, size);
 }
 
 static void
@@ -55,7 +57,8 @@ arena_pack(Arena *arena, const ProtobufCMessageDescriptor *type, void *message)
     uint8_t *out;
 
     arena_complete(type, message);
-    out = allocate(arena, protobuf_c_message_get_packed_size(message));
+    out = effects_alloc(&arena->blocks,
+                        protobuf_c_message_get_packed_size(message));
     return slice_of(out, protobuf_c_message_pack(message, out));
 }
 

@@ -4,7 +4,7 @@ pkglibexec_PROGRAMS += clock-ahead.so
 # Who makes only `seedbed` can verify, too.
 EXTRA_seedbed_DEPENDENCIES += clock-ahead.so
 clock_ahead_so_SOURCES = %D%/preload/clock_ahead.c
-clock_ahead_so_CFLAGS = -std=gnu23 -fPIC -fvisibility=hidden $(WARN_CFLAGS)
+clock_ahead_so_CFLAGS = $(DIALECT) -fPIC -fvisibility=hidden $(WARN_CFLAGS)
 clock_ahead_so_LDFLAGS = -shared -Wl,-z,now
 clock_ahead_so_LDADD =
 clock_ahead_so_CPPFLAGS = $(BASE_CPPFLAGS)

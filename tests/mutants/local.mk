@@ -6,7 +6,7 @@ EXTRA_DIST += %D%/duties.txt %D%/equivalent.txt %D%/not_run.txt %D%/promises.txt
 
 # One changed file is compiled, and its object is linked before the archives that
 # have the original.
-MUTANT_CC = $(CC) -std=gnu23 -D_GNU_SOURCE -I$(abs_top_srcdir) \
+MUTANT_CC = $(CC) $(DIALECT) -D_GNU_SOURCE -I$(abs_top_srcdir) \
 	-I$(abs_top_builddir) -include $(abs_top_srcdir)/nodes/cold.h -fPIC \
 	$(GLIB_CFLAGS) $(PROTOBUFC_CFLAGS) $(LUA_CFLAGS) $(SANITIZE_CFLAGS) $(CFLAGS)
 MUTANT_LINK = $(CC) $(CFLAGS) $(SANITIZE_CFLAGS) $(LTO_OFF) $(FAST_LINKER) \

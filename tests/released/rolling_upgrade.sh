@@ -22,7 +22,8 @@ if [ -z "${OLD_BUILD:-}" ]; then
     fi
     mkdir -p "$old"
     git --git-dir="$history" archive "$release" | tar -x -C old
-    (cd "$old" && autoreconf -i .. && ../configure CFLAGS=-O1 --disable-lto &&
+    unions=$(sed -n 's/^UNION_CFLAGS = //p' "$build/Makefile")
+    (cd "$old" && autoreconf -i .. && ../configure CFLAGS="-O1 $unions" --disable-lto &&
         make -j "$(nproc)" libproto.a && make -j "$(nproc)" libnodes.a) \
         >build.log 2>&1 || fail "cannot build $release: $(tail -n 30 build.log)"
 fi

@@ -37,7 +37,7 @@ pkglibexec_PROGRAMS += seedbed-linux
 EXTRA_seedbed_DEPENDENCIES += seedbed-linux
 endif
 %D%/%.o: AM_CPPFLAGS = -D_GNU_SOURCE -I$(top_srcdir) -I$(top_builddir)
-%D%/%.o: AM_CFLAGS = -std=gnu23 $(WARN_CFLAGS)
+%D%/%.o: AM_CFLAGS = $(DIALECT) $(WARN_CFLAGS)
 %D%/%.o: override CPPFLAGS = -U_FORTIFY_SOURCE
 %D%/%.o: override CFLAGS = -O2 -g -fPIE -fvisibility=hidden -ffreestanding \
 	-fno-stack-protector -fno-strict-aliasing -fcf-protection=none \
