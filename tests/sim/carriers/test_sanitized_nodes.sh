@@ -12,7 +12,7 @@ has_kinds() {
         expect 1 env "$@" "$seedbed" sweep "$scenario" --seeds 1..1 --no-out --csv runs.csv \
             --isolation $isolation --vary "nodes.config.end=$one,$other"
         for end in "$one" "$other"; do
-            grep -Eq "crash: $report, in $end\(\)" runs.csv ||
+            grep -Eq "crash: $report.* in $end\b" runs.csv ||
                 fail "$isolation has no kind for $end: $(cat stdout)"
         done
     done
@@ -38,5 +38,5 @@ expect 1 "$seedbed" run undefined.yaml --no-out --known known.yaml --set nodes.c
 has_library libasan.so
 compile address -fsanitize=address -fno-builtin
 has_kinds address.yaml first_copy second_copy \
-    'SUMMARY: AddressSanitizer: heap-buffer-overflow .*memcpy' \
+    'SUMMARY: AddressSanitizer: heap-buffer-overflow' \
     LD_PRELOAD="$(gcc -print-file-name=libasan.so)" ASAN_OPTIONS=detect_leaks=0

@@ -47,7 +47,7 @@ class Log { public static void main(String[] words) {
     System.out.println((System.nanoTime() - began) / 1000);
 }}
 END
-    javac -d bin Log.java
+    /usr/bin/javac -d bin Log.java
     prints 'java -Xint -cp bin Log' ' 2[0-9][0-9][0-9]$'
 fi
 ! available /usr/bin/node ||

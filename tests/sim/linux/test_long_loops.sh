@@ -101,7 +101,7 @@ if available go; then
     says 'a thread is stuck .* in main.main at 0x'
 fi
 if available javac; then
-    javac -d bin "$srcdir/tests/sim/linux/loops/Loops.java"
+    /usr/bin/javac -d bin "$srcdir/tests/sim/linux/loops/Loops.java"
     run 0 'java -cp bin Loops'
     printed 'java: [0-9]+ times'
     repeats
