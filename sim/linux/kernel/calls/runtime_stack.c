@@ -107,13 +107,16 @@ ask_jvm(void)
 static void
 hook_node(void)
 {
-    long isolate = CALL(ISOLATE, 0), scope[8], context, code;
+    long isolate = CALL(ISOLATE, 0), scope = 0, context, code;
+    /* Newer versions of V8 export no HandleScope, but Node-API opens one. Its
+     * napi_env needs only the isolate, which follows the virtual table. */
+    long env[128] = {0, isolate};
 
     if (isolate == 0) {
         return;
     }
     hook_files_show();
-    CALL("_ZN2v811HandleScopeC1EPNS_7IsolateE", (long)scope, isolate);
+    CALL("napi_open_handle_scope", (long)env, (long)&scope);
     context = CALL("_ZN2v87Isolate17GetCurrentContextEv", isolate);
     code = CALL(
         "_ZN2v86String11NewFromUtf8EPNS_7IsolateEPKcNS_13NewStringTypeEi",
@@ -130,7 +133,7 @@ hook_node(void)
                     context, code);
         CALL("_ZN2v86Script3RunENS_5LocalINS_7ContextEEE", code, context);
     }
-    CALL("_ZN2v811HandleScopeD1Ev", (long)scope);
+    CALL("napi_close_handle_scope", (long)env, scope);
 }
 
 static void
