@@ -20,7 +20,7 @@
 
 static GArray *find_all(const char *const *paths, bool is_out);
 static void find(GArray *plans, GHashTable *seen, const char *path,
-                 bool is_out);
+                 bool is_out, bool in_run);
 static void add_plan(GArray *plans, const char *path);
 static bool is_unsteady(const RunFolder *folder);
 static void clear_plan(void *plan);
@@ -49,27 +49,30 @@ find_all(const char *const *paths, bool is_out)
 
     g_array_set_clear_func(plans, clear_plan);
     for (; *paths != NULL; paths++) {
-        find(plans, seen, *paths, is_out);
+        find(plans, seen, *paths, is_out, false);
     }
     return plans;
 }
 
 /* Also looks into run folders, where `seedbed shrink` leaves its result. If a
  * retest writes to @path (@is_out), its failures repeat other plans. @seen has
- * the folders so far, because links may lead to one again. */
+ * the folders so far, because links may lead to one again. Within a run folder
+ * (@in_run), a link that leads nowhere is a file of a node. */
 static void
-find(GArray *plans, GHashTable *seen, const char *path, bool is_out)
+find(GArray *plans, GHashTable *seen, const char *path, bool is_out,
+     bool in_run)
 {
     g_autoptr(GPtrArray) below = subfolders_list_linked(path);
     char *real = realpath(path, NULL);
     bool dangles = real == NULL && g_file_test(path, G_FILE_TEST_IS_SYMLINK);
+    /* A damaged folder may lack any one file. */
+    bool is_run =
+        subfolders_has(path, "run.json") || subfolders_has(path, "digest.ckpt");
 
     if (real != NULL && !g_hash_table_add(seen, real)) {
         return;
     }
-    /* A damaged folder may lack any one file. */
-    if ((dangles && !is_out) || subfolders_has(path, "run.json") ||
-        subfolders_has(path, "digest.ckpt")) {
+    if (is_run || (dangles && !is_out && !in_run)) {
         add_plan(plans, path);
     }
     for (unsigned i = 0; i < below->len; i++) {
@@ -77,7 +80,8 @@ find(GArray *plans, GHashTable *seen, const char *path, bool is_out)
 
         if (!is_out ||
             !g_regex_match_simple(REPEATED_NAME, next, G_REGEX_RAW, 0)) {
-            find(plans, seen, next, subfolders_has(next, RETEST_FILE));
+            find(plans, seen, next, subfolders_has(next, RETEST_FILE),
+                 in_run || is_run);
         }
     }
 }

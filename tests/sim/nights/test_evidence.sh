@@ -218,6 +218,8 @@ mkdir linked
 ln -s ../twins linked/one
 ln -s ../twins/a linked/two
 ln -s . linked/loop
+# A node's own link may lead nowhere.
+ln -s absent "$(dirname "$(find -L linked -name run.json 2>/dev/null | head -n 1)")/of-a-node"
 expect 1 "$seedbed" retest linked --repeat 1
 says '^VIOLATED  2 old plans'
 ln -s ../unmounted linked/lost
