@@ -285,7 +285,7 @@ get_message(const ProtobufCMessageDescriptor *type, Slice bytes, unsigned depth)
         return NULL;
     }
     message = g_malloc(type->sizeof_message);
-    type->message_init(message);
+    protobuf_c_message_init(type, message);
     while (reader.at != reader.end) {
         uint64_t tag = get_varint(&reader);
         size_t *count = NULL;

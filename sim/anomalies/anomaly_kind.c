@@ -152,8 +152,9 @@ anomaly_kind_name(AnomalyKind kind)
 unsigned
 anomaly_kind_rank(AnomalyKind kind)
 {
-    return (kinds[kind].order * ISOLATION_COUNT + kinds[kind].isolation) *
-               ANOMALY_COUNT +
+    unsigned order = kinds[kind].order;
+
+    return (order * ISOLATION_COUNT + kinds[kind].isolation) * ANOMALY_COUNT +
            kind;
 }
 

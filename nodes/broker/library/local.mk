@@ -19,7 +19,8 @@ LIBS_CLIENT = libseedbed-client.a $(CLIENT_NEEDS)
 CLIENT_SO = libseedbed-client.so.0
 
 seedbed-client.o: $(libclient_a_OBJECTS)
-	$(AM_V_GEN)$(CC) $(LTO_OFF) -r -nostdlib -o $@.all $^ && \
+	$(AM_V_GEN)$(CC) $(LTO_OFF) -r -nostdlib -Wl,--force-group-allocation \
+	  -o $@.all $^ && \
 	  $(WITHOUT_LTO) --localize-hidden $@.all $@ && rm $@.all
 
 lib_LIBRARIES += libseedbed-client.a

@@ -317,7 +317,7 @@ read_event(Reader *reader)
 {
     RecipeStep *step = reader->step;
     bool good, of_task = step->subject > reader->recipe->node_count;
-    const char *names[ROSTER_KINDS + TASK_KINDS + TASK_STATES];
+    const char *names[(int)ROSTER_KINDS + TASK_KINDS + TASK_STATES];
     size_t count = 0;
 
     for (int i = ROSTER_EVENT_PENDING; !of_task && i < ROSTER_KINDS; i++) {

@@ -274,7 +274,8 @@ command_regular(File *file, int command, void *argument)
         if (!inode->sealable || (file->flags & O_ACCMODE) == O_RDONLY) {
             return -EPERM;
         }
-        if ((seals & ~inode->seals & F_SEAL_WRITE) && inode->mappings > 0) {
+        if ((seals & F_SEAL_WRITE) && !(inode->seals & F_SEAL_WRITE) &&
+            inode->mappings > 0) {
             return -EBUSY;
         }
         inode->seals |= (uint8_t)seals;

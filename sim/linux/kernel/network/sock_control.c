@@ -214,9 +214,9 @@ put_header(Writer *out, const Sock *sock, const IpHeader *header)
     if (sock_ip_option(sock, SOCK_TELL_TARGET, header->to)) {
         SockAddress to = sock_address_ip(header->to, sock->local.port);
         struct sockaddr_storage name;
+        size_t size = sock_address_encode(to.family, &to, &name);
 
-        put(out, level, is_v4 ? IP_ORIGDSTADDR : IPV6_ORIGDSTADDR, &name,
-            sock_address_encode(to.family, &to, &name));
+        put(out, level, is_v4 ? IP_ORIGDSTADDR : IPV6_ORIGDSTADDR, &name, size);
     }
 }
 
