@@ -13,8 +13,8 @@ need_debian() {
 need_pip() {
     into=$FRAMEWORKS/$1 && shift
     [ ! -d "$into" ] || return 0
-    need_debian python3-pip
-    /usr/bin/python3 -m pip install --quiet --target "$into" "$@"
+    python3 -m pip --version >/dev/null || need_debian python3-pip
+    python3 -m pip install --quiet --target "$into" "$@"
 }
 
 need_npm() {
@@ -23,11 +23,27 @@ need_npm() {
     [ -d "$into" ] || npm install --silent --ignore-scripts --prefix "$into" "$@"
 }
 
+# Simulated programs get this shell's Python, Node.js, Java and Maven: sets their
+# $path, and the list of $runtimes that they must see.
+find_runtimes() {
+    path=/usr/sbin:/usr/bin:/sbin:/bin runtimes=
+    for tool in "$(python3 -c 'import sys; print(sys.executable)')" node java mvn; do
+        tool=$(realpath -q "$(command -v "$tool")") || continue
+        case $tool in
+        /usr/bin/* | /usr/share/*) continue ;;
+        */node) runtimes="$runtimes, $tool" ;;
+        *) runtimes="$runtimes, ${tool%/bin/*}" ;;
+        esac
+        path=${tool%/*}:$path
+    done
+}
+
 # COMMAND [KEYS]: writes s.yaml, whose client runs COMMAND in a copy of the
 # folder app, and sees $FRAMEWORKS. KEYS are more keys of the client. The host
 # db has the user and the database postgres, without a password.
 with_postgres() {
     mkdir -p "$FRAMEWORKS"
+    find_runtimes
     cat >s.yaml <<END
 duration: 30 min
 end_when: [clients]
@@ -47,7 +63,9 @@ clients:
     after_ready: true
     copy: [app]
     user: root
-    lend: [$FRAMEWORKS]
+    lend: [$FRAMEWORKS$runtimes]
+    variables:
+      PATH: $path
     ${2:-}
 END
 }

@@ -4,8 +4,7 @@
 # shellcheck disable=SC2154  # command.sh sets the variables
 set -eu
 . "${srcdir:-.}/tests/frameworks/common.sh"
-# This Jest cannot load the modules of a later light-my-request.
-need_npm node fastify@5 light-my-request@6.6.0 pg jest@29 vitest@3
+need_npm node fastify pg jest vitest
 cp -r "$srcdir/tests/frameworks/fastify" app
 echo '{}' >app/package.json
 echo "require('./suite.cjs')(require('fastify'), test, afterAll)" >app/jest.test.js
@@ -17,7 +16,7 @@ echo "import { test, afterAll as after } from 'vitest'; $both" >app/vitest.test.
 for runner; do
     case $runner in
     node) command='node --test node.mjs' ;;
-    jest) command='node_modules/.bin/jest' ;;
+    jest) command='node --experimental-vm-modules node_modules/.bin/jest jest.test' ;;
     vitest) command='node_modules/.bin/vitest run vitest' ;;
     races)
         cp "$srcdir/tests/frameworks/loopback/races.cjs" app

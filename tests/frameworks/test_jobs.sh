@@ -5,8 +5,9 @@
 set -eu
 . "${srcdir:-.}/tests/frameworks/common.sh"
 need_debian redis-server postgresql
-need_pip queues 'celery[redis]==5.*' psycopg2-binary
-need_npm bullmq bullmq@5 pg
+need_pip queues 'celery[redis]' psycopg2-binary
+need_npm bullmq bullmq ioredis pg
+find_runtimes
 cp "$srcdir"/tests/frameworks/jobs/*.* .
 printf 'CREATE TABLE %s (name text PRIMARY KEY, text text);\n' sources pay publish visit >schema.sql
 echo 'CREATE TABLE jobs (id serial, name text, text text);' >>schema.sql
@@ -25,10 +26,10 @@ duration: 30 min
 end_when: [clients]
 experiments: {default: off, late: strict}
 nodes:
-  share: [app.py, app.cjs, schema.sql, fixed, $packages]
+  share: [app.py, app.cjs, schema.sql, fixed, $packages$runtimes]
   variables:
     KIND: $1
-    PATH: "$(printf %s: /usr/lib/postgresql/*/bin)/usr/bin:/bin"
+    PATH: "$(printf %s: /usr/lib/postgresql/*/bin)$path"
     PYTHONPATH: $packages
     NODE_PATH: $packages
   groups:

@@ -13,7 +13,7 @@ in_parallel() {
 }
 
 with_jest() {
-    need_npm loopback express@5 pg jest@29 supertest@7
+    need_npm loopback express pg jest supertest
     echo '{"jest": {"testRegex": "test.cjs$", "transform": {}}}' >app/package.json
     with_postgres "ln -s $FRAMEWORKS/loopback/node_modules . && node_modules/.bin/jest"
     tested 1
@@ -28,8 +28,6 @@ with_jest() {
 
 with_vitest() {
     need_npm vitest vitest pg
-    node=$FRAMEWORKS/vitest/node # npm has chosen the newest Vitest for this Node.js
-    cp "$(command -v node)" "$node"
     cat >app/line.test.ts <<'END'
 import http from 'node:http';
 import pg from 'pg';
@@ -43,14 +41,14 @@ http.createServer(async (_, answer) => {
 }).listen(8000);
 test('orders', () => fetch('http://127.0.0.1:8000/orders', { method: 'POST' }));
 END
-    with_postgres "ln -s $FRAMEWORKS/vitest/node_modules . && $node node_modules/.bin/vitest run --globals --no-cache line"
+    with_postgres "ln -s $FRAMEWORKS/vitest/node_modules . && node_modules/.bin/vitest run --globals --no-cache line"
     tested 1 --strict
     says 'answers 200, but.*line.test.ts:8\)'
 }
 
 with_go() {
     command -v go >/dev/null || need_debian golang-go
-    (cd app && go mod init orders && go get github.com/lib/pq@v1.10.9 && go vet && go test -c)
+    (cd app && go mod init orders && go get github.com/lib/pq && go vet && go test -c)
     with_postgres './orders.test -test.v -test.run "Orders|Items"'
     tested 1
     says '^BUG  *POST /orders answers 200, but'

@@ -22,6 +22,6 @@ finds_and_fixes "$junit"
 finds "$maven -o surefire:test"
 spring 5.3.39 4.0.4
 finds "DB=mysql STANDALONE=1 $junit"
-spring 7.0.8 6.1.0
+spring 7.1.0 6.1.0
 [ -d "$FRAMEWORKS/gradle" ] || micromamba create -qy -p "$FRAMEWORKS/gradle" -c conda-forge --no-deps gradle=9
 finds "JARS=$jars $FRAMEWORKS/gradle/bin/gradle --offline --no-daemon -g /tmp/gradle test"

@@ -4,7 +4,7 @@
 # shellcheck disable=SC2154  # command.sh sets the variables
 set -eu
 . "${srcdir:-.}/tests/frameworks/common.sh"
-need_pip python 'django==5.2.*' djangorestframework pytest pytest-django 'psycopg[binary]' \
+need_pip python django djangorestframework pytest pytest-django 'psycopg[binary]' \
     psycopg2-binary asyncpg pymysql flask flask-sqlalchemy 'sqlalchemy[asyncio]' fastapi httpx celery
 python="PYTHONPATH=$FRAMEWORKS/python DJANGO_SETTINGS_MODULE=settings python3"
 

@@ -32,11 +32,14 @@ check() {
 for runtime; do
     case $runtime in
     python)
-        need_pip stacks-python sqlalchemy==2.0.36 psycopg2-binary==2.9.10 asyncpg==0.30.0 gevent==24.11.1 uvloop==0.21.0
-        check api.py "PYTHONPATH=$FRAMEWORKS/stacks-python python3 api.py" "$FRAMEWORKS/stacks-python"
+        need_pip stacks-python 'sqlalchemy[asyncio]' psycopg2-binary asyncpg gevent uvloop
+        find_runtimes
+        check api.py "PATH=$path PYTHONPATH=$FRAMEWORKS/stacks-python python3 api.py" \
+            "$FRAMEWORKS/stacks-python$runtimes"
         ;;
     node)
-        need_npm stacks-node pg@8 sequelize@6 knex@3 kareem@2 express@4 typescript@5
+        # The hooks of later versions of kareem have no next().
+        need_npm stacks-node pg sequelize knex kareem@2 express typescript
         modules=$FRAMEWORKS/stacks-node/node_modules node=$(realpath "$(command -v node)")
         "$modules/.bin/tsc" --noCheck --sourceMap --target es2022 --outDir app/dist app/api.ts
         check api.ts "NODE_PATH=$modules $node dist/api.js" "$node, $modules"
@@ -45,7 +48,7 @@ for runtime; do
         ;;
     go)
         command -v go >/dev/null || need_debian golang-go
-        (cd app && go mod init shop && go get gorm.io/gorm@v1.24.3 gorm.io/driver/postgres@v1.4.6 &&
+        (cd app && go mod init shop && go get gorm.io/gorm gorm.io/driver/postgres &&
             CGO_ENABLED=0 go build -buildvcs=false -trimpath -ldflags '-s -w' -o api .)
         check api.go ./api
         ;;

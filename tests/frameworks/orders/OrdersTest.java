@@ -34,7 +34,7 @@ public class OrdersTest {
         final JdbcTemplate sql = new JdbcTemplate(pool);
 
         Orders() {
-            pool.setJdbcUrl("jdbc:" + System.getenv().getOrDefault("DB", "postgresql").replace("mysql", "mariadb") + "://db/postgres");
+            pool.setJdbcUrl("jdbc:" + System.getenv().getOrDefault("DB", "postgresql").replace("mysql", "mariadb") + "://db/postgres?sslMode=disable");
             pool.setUsername("postgres");
             pool.setMaximumPoolSize(System.getenv("RACES") == null ? 1 : 2);
         }

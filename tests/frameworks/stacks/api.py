@@ -10,7 +10,7 @@ import uvloop
 from sqlalchemy import create_engine, text
 from sqlalchemy.ext.asyncio import create_async_engine
 
-engine = create_engine("postgresql://postgres@db", pool_size=1, max_overflow=0)
+engine = create_engine("postgresql+psycopg2://postgres@db", pool_size=1, max_overflow=0)
 
 
 def first() -> None:

@@ -4,7 +4,7 @@ services:
     restart: always
     command: redis-server --appendonly yes --appendfsync always ${LOSE_WRITES:+--appendonly no}
   api: &node
-    image: node:20
+    image: node:26
     restart: always
     working_dir: /app
     volumes: [".:/app:ro"]

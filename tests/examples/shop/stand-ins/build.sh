@@ -30,6 +30,7 @@ image postgres:15 --config.cmd start-postgres \
 image redis:7 --config.workingdir /data --config.cmd redis-server \
     --config.entrypoint sh --config.entrypoint -c \
     --config.entrypoint 'exec "$0" "$@" --protected-mode no'
-image node:20 --config.cmd node
+image node:26 --config.cmd node
+image node:20 --config.cmd node # for the shop of earlier releases
 image shop-worker:latest --config.cmd python3
 image shop-tests:latest --config.cmd python3
