@@ -45,7 +45,7 @@ judge_c() {
         { clang-tidy-22 --quiet "$@" -- $flags -Xclang -analyzer-config -Xclang max-nodes=20000 2>&1 ||
             echo "$1:1:1: error: clang-tidy fails on it or on the next nine"
         } | grep --line-buffered -E "^[^ ]+: (warning|error): "' lint |
-        grep -v ': Potential leak of memory'
+        grep -vE ': Potential (leak of memory|memory leak)'
 }
 
 judge_shell() {

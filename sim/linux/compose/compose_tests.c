@@ -399,6 +399,7 @@ compose_tests_choose(ComposeService *service, const YamlNode *settings)
             compose_tree_text(compose_service_image(service, node), ""));
     }
     service->tests_command = way == NULL || strcmp(way->key, "tests") != 0;
+    g_assert(service->tests_command || node != NULL);
     service->tests_name =
         service->tests_command
             ? add_tests(service, services, way, node, settings)

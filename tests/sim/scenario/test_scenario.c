@@ -305,7 +305,7 @@ START_TEST(every_key_has_an_example_that_parses)
         } else {
             /* An item that takes the key, with what it needs besides. */
             const char *key = item + 3;
-            const char *with = "";
+            const char *with;
 
             if (g_str_has_prefix(path, "nodes.groups")) {
                 continue; /* see test_groups.sh */

@@ -565,6 +565,7 @@ try_trial_one(TryRuns *runs, const Try *try, bool thorough, JsonObject *memory)
     }
     for (unsigned i = 0;
          (one = json_read_item(json_read_member(root, "symptoms"), i)); i++) {
+        g_assert(alike != NULL || i < self.ruling.n_symptoms);
         g_autofree char *detail =
             alike == NULL && needs_detail(&self, memory, i)
                 ? detail_of(&self, self.ruling.symptoms[i])

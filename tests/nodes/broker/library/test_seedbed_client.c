@@ -51,6 +51,7 @@ start(unsigned node, unsigned count, const char *extra)
     g_autofree char *name = g_strdup_printf("%u.conf", node);
     FILE *file = fopen(name, "w");
 
+    g_assert(file != NULL);
     fprintf(file,
             "self = %u\nprogram = broker\ndata = data%u\nlisten.clients = "
             "unix:%s/%u\n"

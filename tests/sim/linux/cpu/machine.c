@@ -160,7 +160,7 @@ check_generated_counter(void)
     uint8_t *pages =
         mmap(NULL, 2 * PAGE, RWX, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
 
-    for (size_t i = 0; i < sizeof forms; i++) {
+    for (size_t i = 0; i / 16 < sizeof forms / sizeof *forms; i++) {
         assert(call(memcpy(pages + PAGE - i % 16, forms[i / 16], 16)) ==
                (long)(__builtin_ia32_rdtsc() >> 32));
     }

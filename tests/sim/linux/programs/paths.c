@@ -153,7 +153,7 @@ working_folder(void)
 
     SHOW(chdir("made"));
     SHOW(chdir("file/b"));
-    puts(strstr(getcwd(text, sizeof text), "/file"));
+    puts(strstr(getcwd(text, sizeof text) ?: "", "/file"));
     SHOW(syscall(SYS_getcwd, text, 3));
     SHOW(renameat(top, "file", top, "moved"));
     puts(strstr(getcwd(text, sizeof text), "/moved"));

@@ -208,7 +208,7 @@ new_root(void)
     HOLDS(syscall(SYS_getcwd, path, sizeof path) > 0 && path[0] == '(');
     FAILS(ENOENT, access("/usr", F_OK));
     WORKS(chdir("/../../link"));
-    HOLDS(strcmp(getcwd(path, sizeof path), "/own") == 0);
+    HOLDS(strcmp(getcwd(path, sizeof path) ?: "", "/own") == 0);
 }
 
 static void
