@@ -19,8 +19,8 @@
 #define REPEATED_NAME "/[0-9]+-[^/]*-[0-9a-f]{8}(\\.~[0-9]+~)?$"
 
 static GArray *find_all(const char *const *paths, bool is_out);
-static void find(GArray *plans, GHashTable *seen, const char *path,
-                 bool is_out, bool in_run);
+static void find(GArray *plans, GHashTable *seen, const char *path, bool is_out,
+                 bool in_run);
 static void add_plan(GArray *plans, const char *path);
 static bool is_unsteady(const RunFolder *folder);
 static void clear_plan(void *plan);
