@@ -72,8 +72,12 @@ done
     LD_LIBRARY_PATH=/usr/lib/x86_64-linux-gnu ldd "${programs[@]}" "${late[@]}" |
         sed -n 's,^[^/]*\(/.*\) (0x.*,\1,p'
 } | sort -u | while read -r library; do
-    cp "$library" "$libraries"
-    package=$(package_of "$library")
+    # It may also have turned Debian's link to a file of its own.
+    for file in "$library" "$library".*; do
+        ! package=$(package_of "$file" 2>/dev/null) || break
+    done
+    [ -n "$package" ] || fail "$library is from no Debian package, so its licence is unknown"
+    cp "$file" "$libraries/${library##*/}"
     cp "/usr/share/doc/${package%:*}/copyright" "$root/licenses/${package%:*}"
     dpkg-query -W -f "${library##*/}"' ${Package} ${source:Package}=${source:Version}\n' "$package"
 done | sort -u >"$work/index"

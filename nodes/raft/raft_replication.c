@@ -583,7 +583,7 @@ pack(Raft *raft, uint64_t previous, unsigned count, bool stubs)
 {
     RaftPacked *packed = &raft->packed[previous % RAFT_PACKED_MAX];
     RaftMessage m;
-    RaftSpan spans[2];
+    RaftSpan spans[2] = {};
     unsigned span_count;
 
     if (packed->step == raft->step && packed->previous == previous &&

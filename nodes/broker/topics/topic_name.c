@@ -2,6 +2,7 @@
 /* Checks names, and matches them with patterns. */
 #include "nodes/broker/topics/topic_name.h"
 
+#include <glib.h>
 #include <string.h>
 
 /* Returns the length of the word or wildcard at @at, or 0. */
@@ -108,7 +109,7 @@ topic_name_is_pattern(const char *name)
 bool
 topic_name_is_dead(const char *name)
 {
-    return strncmp(name, TOPIC_DEAD, strlen(TOPIC_DEAD)) == 0;
+    return g_str_has_prefix(name, TOPIC_DEAD);
 }
 
 bool
