@@ -109,7 +109,7 @@ hook_node(void)
 {
     long isolate = CALL(ISOLATE, 0), scope = 0, context, code;
     /* Newer versions of V8 export no HandleScope, but Node-API opens one. Its
-     * napi_env needs only the isolate, which follows the virtual table. */
+     * environment needs only the isolate, after the virtual table. */
     long env[128] = {0, isolate};
 
     if (isolate == 0) {
