@@ -88,6 +88,11 @@ jobs:
           fetch-depth: 0
       - uses: mamba-org/setup-micromamba@v2
       - run: .ci/gcc
+      # The latest frameworks need newer runtimes than Debian's.
+      - uses: actions/setup-go@v6
+        with: {go-version: "1.27", cache: false}
+      - uses: actions/setup-node@v6
+        with: {node-version: 26}
       - name: the steps that earlier nights have reached
         uses: actions/cache/restore@v6
         with:
