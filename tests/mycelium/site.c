@@ -119,8 +119,7 @@ site_finish(Site *site)
     DEMAND(waitpid(-1, NULL, WNOHANG) < 0, "the test has left a process");
 }
 
-/* If this is inlined, gcc 12 wrongly warns of a dangling pointer. */
-__attribute__((noinline)) static char *
+static char *
 contents(const char *path)
 {
     char *text;

@@ -91,8 +91,7 @@ mirror_node_spawn(const char *lines)
     return node;
 }
 
-/* If this is inlined, gcc 12 wrongly warns of a dangling pointer. */
-__attribute__((noinline)) static char *
+static char *
 read_log(void)
 {
     char *log = NULL;
