@@ -38,7 +38,7 @@ local function connection()
       local ticket = self.results[first + i]
       self.results[first + i] = nil
       if ticket then
-        core.wake(ticket, true, event == "outcome" and value + i or value, reason)
+        core.wake(ticket, true, event == "outcome" and value >= 0 and value + i or value, reason)
       end
     end
   end

@@ -48,7 +48,9 @@ on_outcome(void *context, const PubsubOutcome *outcome)
                   outcome->offset, outcome->level, outcome->status);
     lua_pushinteger(lua, (lua_Integer)outcome->sequence);
     lua_pushinteger(lua, (lua_Integer)outcome->count);
-    lua_pushinteger(lua, (lua_Integer)outcome->offset);
+    /* The broker does not know the offset of a duplicate. */
+    lua_pushinteger(
+        lua, outcome->status == BROKER_OK ? (lua_Integer)outcome->offset : -1);
     lua_pushstring(lua, outcome->status <= BROKER_DUPLICATE
                             ? NULL
                             : outcome->text ?: "refused");

@@ -76,6 +76,14 @@ printf 'duration: 1 s\nnodes: {count: 1, script: require "kv"}\n' >node.yaml
 expect 1 "$seedbed" run node.yaml --no-out
 says 'only the script of a client'
 
+# The broker is killed before it confirms two stored messages. It cannot tell their offsets later.
+script 'local broker = require "broker"' 'assert(broker.publish("news", "first") == 0)' 'sleep("1 s")' \
+    'local function lost() assert(broker.publish("news", "lost", {timeout = "5 s"}) == -1) end' \
+    'spawn(lost) lost()' 'assert(broker.publish("news", "last") == 3)'
+expect 0 "$seedbed" run t.yaml --no-out --set duration=5s --set nodes.program=broker --set nodes.count=1 \
+    --set 'nodes.config={durable: "yes"}' --set 'faults.timed=[{at: 1500 ms, kind: kill, nodes: all, for: 1 ms},
+        {at: 900 ms, kind: disk-slow, nodes: all, amount: 1 s, for: 500 ms}]'
+
 # The broker's checks name the script, whichever of its connections is at fault.
 script 'local broker = require "broker"' 'local all = broker.subscribe("news")' \
     'broker.publish("news", "never acknowledged")' 'all:receive()'
