@@ -46,7 +46,8 @@ directed='raft-overload raft-rot raft-power raft-founders raft-beaten
     raft-slow-leader raft-slow-links raft-slow-disks raft-inherited-backlog
     raft-saturated raft-busy-cpu tasks-overload
     raft-stream-order raft-stream-answer raft-stream-power raft-stream-refused
-    raft-cost-loss raft-cost-window tasks-flapping broker-bad-input'
+    raft-cost-loss raft-cost-window tasks-flapping broker-bad-input
+    broker-monitored'
 # shellcheck disable=SC2086  # they are words
 case $# in
 0) set -- $usual $directed ;;

@@ -2,7 +2,7 @@
 scenariodir = $(pkgdatadir)/scenarios
 dist_scenario_DATA =
 dist_scenario_DATA += %D%/broker.yaml
-dist_scenario_DATA += %D%/broker-bad-input.yaml
+dist_scenario_DATA += %D%/broker-bad-input.yaml %D%/broker-monitored.yaml
 dist_scenario_DATA += %D%/broker-chaos.yaml
 dist_scenario_DATA += %D%/broker-cluster.yaml
 dist_scenario_DATA += %D%/broker-cost.yaml
