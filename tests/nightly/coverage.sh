@@ -17,6 +17,11 @@ jobs=${JOBS:-$(nproc)}
 # shellcheck disable=SC2046  # they are words
 [ $# -gt 0 ] || set -- $(sh "$top/tests/nightly/nightly.sh" --list)
 
+# Debian 12's gcovr cannot read the output of GCC 16.
+if [ ! -x coverage/tools/bin/gcovr ]; then
+    python3 -m venv coverage/tools
+    coverage/tools/bin/pip install -q gcovr==8.9
+fi
 mkdir -p coverage/build
 cd coverage/build
 [ -e Makefile ] || "$top/configure" -q --enable-quick --disable-linux
@@ -30,7 +35,9 @@ for scenario; do
         --jobs "$jobs" --fail-fast 1 --no-out >sweep.txt 2>&1 || { cat sweep.txt && exit 1; }
 done
 # Clients, tools and live hosts are no part of the nodes.
-gcovr -j "$jobs" --root "$top" --html-details ../index.html --json ../counts.json \
+# gcovr takes a count above 2^32 for a mistake of gcov, unless the threshold is 0.
+../tools/bin/gcovr --gcov-suspicious-hits-threshold 0 \
+    -j "$jobs" --root "$top" --html-details ../index.html --json ../counts.json \
     --exclude '.*_client\.c' --exclude '.*/task_(load|options)\.c' \
     --filter "$top/nodes/(raft|service|services/kv|membership/(swim|cluster))/\\w+\\.c" \
     --filter "$top/nodes/(scheduler(/executor)?|broker(/topics)?)/\\w+\\.c" \

@@ -31,12 +31,11 @@ def functions_of(file: dict[str, Any]) -> Iterator[Function]:
     starts = [head["lineno"] for head in heads]
     counts: list[collections.Counter[str]] = [collections.Counter() for _ in heads]
     for line in file["lines"]:
-        if not line.get("gcovr/noncode"):
-            own = counts[bisect.bisect_right(starts, line["line_number"]) - 1]
-            own["lines"] += 1
-            own["lines run"] += line["count"] > 0
-            own["branches"] += len(line["branches"])
-            own["branches run"] += sum(one["count"] > 0 for one in line["branches"])
+        own = counts[bisect.bisect_right(starts, line["line_number"]) - 1]
+        own["lines"] += 1
+        own["lines run"] += line["count"] > 0
+        own["branches"] += len(line["branches"])
+        own["branches run"] += sum(one["count"] > 0 for one in line["branches"])
     for head, own in zip(heads, counts):
         name = os.path.basename(file["file"]) + ":" + head["name"]
         yield Function(file["file"].split("/")[1], name, head["execution_count"] > 0, own)
