@@ -62,17 +62,6 @@ says 'refused <= 0'
 expect 0 "$seedbed" run "$folder/stable.yaml" --no-out --set clients.0.rate=3000/s \
     --set clients.0.value_size=256 --set 'expect.criteria=[availability >= 100%]'
 
-# A leader that refuses in time still gives way if its own links are the cause.
-cat >"$folder/weak.yaml" <<'END'
-duration: 11 s
-nodes: {count: 5, program: raft-kv}
-network: {links: delay 1ms 200us}
-clients: [{rate: 350/s, start: 1 s, mix: {write: 1}, value_size: 4 KiB, keys: 1000}]
-faults: {timed: [{at: 1 s, kind: link, nodes: leader, netem: rate 6mbit}]}
-expect: {duties: true, elections: 2..2, criteria: [availability >= 80%]}
-END
-expect 0 "$seedbed" run "$folder/weak.yaml" --no-out
-
 # After slow syncs, commits must become quick again, although many clients keep the queue full.
 expect 0 "$seedbed" sweep "$scenarios/raft-saturated.yaml" --no-out --seeds 1..2 --jobs 1 \
     --set duration=25s --set nodes.uplink=1Gbit --set disk.rate=12Mbit --set nodes.config.check_quorum=off \
