@@ -162,7 +162,7 @@ step(void *self, const Input *input, Effects *fx)
     } else if (input->kind == INPUT_CHILD) {
         on_child(executor, input);
     } else if (input->kind == INPUT_READ && input->read.token == OUTBOX_TOKEN) {
-        outbox_read(&executor->outbox, input);
+        outbox_read(&executor->outbox, input, fx);
     } else if (input->kind == INPUT_SYNCED &&
                input->synced.token == OUTBOX_TOKEN) {
         effects_halt(fx, input->synced.error == 0

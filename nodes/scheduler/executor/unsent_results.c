@@ -26,11 +26,18 @@ outbox_start(Outbox *outbox, const Input *input, Effects *fx)
 }
 
 void
-outbox_read(Outbox *outbox, const Input *input)
+outbox_read(Outbox *outbox, const Input *input, Effects *fx)
 {
     Slice datagram;
     Frame frame;
 
+    /* Without its report, an attempt could start again. A later start of the
+     * node would then send that report for the new process. */
+    if (input->read.error != 0 && input->read.error != ENOENT) {
+        effects_halt(fx, "executor: cannot read " OUTBOX_FILE
+                         "; repair it or move it away");
+        return;
+    }
     frame_init(&frame, DATAGRAM_MAX);
     frame_feed(&frame, input->read.bytes);
     while (frame_next(&frame, &datagram) == FRAME_READY) {

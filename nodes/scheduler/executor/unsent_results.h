@@ -22,8 +22,9 @@ void outbox_clear(Outbox *outbox);
 
 /* Handles INPUT_START. */
 void outbox_start(Outbox *outbox, const Input *input, Effects *fx);
-/* Handles INPUT_READ. Damaged reports are left out. */
-void outbox_read(Outbox *outbox, const Input *input);
+/* Handles INPUT_READ. Damaged reports are left out. If the read has failed, the
+ * node halts. */
+void outbox_read(Outbox *outbox, const Input *input, Effects *fx);
 /* Gives a new @execution its stored result, if there is one. Call it in the
  * order of tokens, because it drops all earlier reports. */
 void outbox_restore(Outbox *outbox, Execution *execution);

@@ -57,6 +57,13 @@ passes 'count: 2, config: {slots: "1", kill_after: 1 h}' '' \
     "submit stuck --on n2 sh -c \"trap '' TERM; sleep 1h\"" 'await stuck started' 'sleep 1s' 'cancel stuck' \
     'submit job --prefer n2 true' 'within 20s await job completed node=1'
 
+# A node that cannot read the reports of its stop halts. It sends them later, so the stop costs no retry.
+passes 'count: 1' '{at: 3 s, kind: stop, nodes: n1, amount: 2 s, for: 1 s},
+    {at: 3900 ms, kind: disk-eio, nodes: n1, file: task-reports, for: 2 s}, {at: 8 s, kind: kill, nodes: n1, for: 1 s}' \
+    "submit job --retries 0 sh -c 'test \$SEEDBED_ATTEMPT -gt 1 || sleep 1h'" 'within 20s await job completed'
+expect 0 "$seedbed" run "$folder/steps.yaml" --no-out
+says 'cannot read task-reports'
+
 # A worker that lags is online again just before its last attempt ends. It may still count as offline.
 cat >"$folder/lags.yaml" <<'END'
 duration: 9 s
