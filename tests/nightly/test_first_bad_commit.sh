@@ -29,9 +29,12 @@ $1
 END
 }
 
+# The bug shows by chance, so the seeds must not come from the date.
+nights=0
 night() {
+    nights=$((nights + 1))
     cp source.lua tests/node.lua
-    expect "$1" sh "$srcdir/tests/nightly/nightly.sh" tests/own.yaml
+    expect "$1" env SEED="${nights}000" sh "$srcdir/tests/nightly/nightly.sh" tests/own.yaml
 }
 
 search() {
