@@ -62,6 +62,9 @@ says 'refused <= 0'
 expect 0 "$seedbed" run "$folder/stable.yaml" --no-out --set clients.0.rate=3000/s \
     --set clients.0.value_size=256 --set 'expect.criteria=[availability >= 100%]'
 
+# A leader that refuses in time still gives way if its own links are the cause.
+expect 0 "$seedbed" run "$scenarios/raft-slow-uplink.yaml" --no-out
+
 # After slow syncs, commits must become quick again, although many clients keep the queue full.
 expect 0 "$seedbed" sweep "$scenarios/raft-saturated.yaml" --no-out --seeds 1..2 --jobs 1 \
     --set duration=25s --set nodes.uplink=1Gbit --set disk.rate=12Mbit --set nodes.config.check_quorum=off \
