@@ -233,7 +233,7 @@ typedef struct RaftBacklog {
     unsigned count;
     uint64_t arrived; /* the last entry that had reached a quorum */
     bool alone;    /* the first mark is of an entry that had none before it */
-    SimTime floor; /* how long the last such entry took */
+    SimTime floor; /* how long an entry took that met no queue */
     bool builds;
 } RaftBacklog;
 

@@ -15,6 +15,18 @@ received(const Raft *raft, NodeId id)
                                                          peer->next_index - 1));
 }
 
+/* @id has been sent all entries, its window has room, and its answers come. */
+static uint64_t
+way_is_free(const Raft *raft, NodeId id)
+{
+    const RaftPeer *peer = &raft->peers[id];
+
+    return id == raft->self ||
+           (peer->next_index > raft->log.last_index &&
+            peer->inflight_count < raft->settings.inflight_max &&
+            peer->heard_at + raft->settings.heartbeat >= raft->now);
+}
+
 void
 raft_backlog_sample(Raft *raft)
 {
@@ -42,7 +54,12 @@ raft_backlog_sample(Raft *raft)
 
         /* Nothing has arrived. No round trip that suits a leader is so long. */
         backlog->builds |= waited > 2 * timeout;
-        backlog->floor = backlog->alone ? MIN(waited, timeout) : backlog->floor;
+        /* Under a steady load, no entry is alone. But refusals leave gaps,
+         * which a queue would close and a long way keeps. */
+        if (backlog->alone || (raft->service.bad_since != 0 &&
+                               raft_quorum_votes(raft, way_is_free))) {
+            backlog->floor = MIN(waited, timeout);
+        }
     }
     backlog->arrived = arrived;
     backlog->count -= done;

@@ -66,6 +66,7 @@ dist_scenario_DATA += %D%/raft-slow-links.yaml %D%/raft-inherited-backlog.yaml
 dist_scenario_DATA += %D%/raft-saturated.yaml %D%/raft-busy-cpu.yaml
 dist_scenario_DATA += %D%/tasks-overload.yaml
 dist_scenario_DATA += %D%/raft-slow-quorum.yaml %D%/raft-slow-uplink.yaml
+dist_scenario_DATA += %D%/raft-long-links.yaml
 dist_scenario_DATA += %D%/raft-bad-input.yaml
 dist_scenario_DATA += %D%/raft-beaten.yaml %D%/raft-founders.yaml %D%/tasks-flapping.yaml
 dist_scenario_DATA += %D%/raft-broken-link.yaml

@@ -26,19 +26,9 @@ END
 recovers 6s --set nodes.program=platform \
     --set "clients=[{count: 4, start: 1s, timeout: 1s, background: true, script_file: $folder/calls.lua}]"
 
-# Links that are slower than an election timeout are no backlog. Only the first
-# requests that meet them are refused, and no other leader could be elected.
-cat >"$folder/far.yaml" <<'END'
-duration: 30 s
-clients: [{count: 2, start: 1 s, rate: 20/s, keys: 500, mix: {write: 1}, timeout: 3 s, config: {retry: 2 s}}]
-faults:
-  timed:
-    - {at: 2 s, kind: link, nodes: all, to: all, netem: delay 90ms, for: 1 s}
-    - {at: 3 s, kind: link, nodes: all, to: all, netem: delay 180ms}
-expect: {elections: 1..1, criteria: [latency.p90 <= 400 ms]}
-END
-expect 0 "$seedbed" run "$folder/far.yaml" --no-out
-expect 1 "$seedbed" run "$folder/far.yaml" --no-out --set nodes.config.pending_max_wait=300ms
+# Links that are slower than an election timeout are no backlog, except with a fixed limit.
+expect 0 "$seedbed" sweep "$scenarios/raft-long-links.yaml" --no-out --seeds 1..15 --jobs 1
+expect 1 "$seedbed" run "$scenarios/raft-long-links.yaml" --no-out --set nodes.config.pending_max_wait=300ms
 says 'latency.p90'
 
 # Slow syncs at a high rate make a long queue, but a stable one. Nobody is refused.
