@@ -10,8 +10,7 @@ spring() {
     jars=$FRAMEWORKS/spring-$1
     maven="mvn -B -Dmaven.repo.local=$FRAMEWORKS/maven -Dspring=$1 -Dservlet=$2"
     junit="java -XX:TieredStopAtLevel=1 -cp '$jars/*:target/test-classes' org.junit.runner.JUnitCore OrdersTest"
-    [ -d "$jars" ] || $maven -q -f app dependency:copy-dependencies -DoutputDirectory="$jars" \
-        dependency:get -Dartifact=org.apache.maven.surefire:surefire-junit4:3.2.5 surefire:test -DskipTests
+    [ -d "$jars" ] || $maven -q -f app dependency:copy-dependencies -DoutputDirectory="$jars"
     javac -nowarn -cp "$jars/*" -d app/target/test-classes app/OrdersTest.java
 }
 
@@ -19,6 +18,8 @@ spring 6.2.8 6.0.0
 orders "$junit"
 races
 finds_and_fixes "$junit"
+# Surefire downloads its provider only when it finds a class of tests.
+$maven -q -f app surefire:test -Dtest=OrdersTest#none -Dsurefire.failIfNoSpecifiedTests=false
 finds "$maven -o surefire:test"
 spring 5.3.39 4.0.4
 finds "DB=mysql STANDALONE=1 $junit"

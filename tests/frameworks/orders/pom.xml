@@ -15,7 +15,7 @@
   <build>
     <plugins>
       <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
-      <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.2.5</version></plugin>
+      <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version></plugin>
     </plugins>
   </build>
 </project>
