@@ -69,6 +69,16 @@ follow_start(Steady *steady)
     }
 }
 
+/* The operations so far have turned out to be a part of the start. */
+static void
+forget_times(Steady *steady)
+{
+    g_array_set_size(steady->aside, 0);
+    for (unsigned i = 0; i <= ALL; i++) {
+        g_clear_pointer(&steady->series[i].answered, g_free);
+    }
+}
+
 void
 steady_invoke(Steady *steady, SimTime at)
 {
@@ -102,13 +112,14 @@ steady_end(Steady *steady, NodeId client, SimTime began, SimTime at,
     }
     follow_start(steady);
     if (end != STEADY_OPEN) {
+        if (!steady->followed) {
+            forget_times(steady);
+        }
         count(&steady->whole, at, end == STEADY_ANSWERED);
         count(&steady->after, at, end == STEADY_ANSWERED);
         steady->followed = true;
     }
-    /* An operation that began later did not wait for the start. */
-    one.time =
-        began < startup->up ? startup_after(startup, began, at) : at - began;
+    one.time = startup_after(startup, began, at);
     if (end == STEADY_ANSWERED) {
         add_answered(steady, one.group, one.time);
         profile_add(steady->profile, PROFILE_OPERATIONS, at, one.time, true);

@@ -132,3 +132,15 @@ $cluster
 clients: [{program: cluster-jobs, input_file: jobs.swf, think: 0, timeout: 20 s}]
 END
 done
+
+# Requests that come while a client still looks for the leader are a part of the start.
+# Later ones take two round trips.
+cat >s.yaml <<'END'
+duration: 30 s
+nodes: {count: 5, config: {election_timeout: 1500..3000 ms}}
+network: {links: delay 250ms}
+clients: [{rate: 20/s, timeout: 5 s, mix: {write: 1}, keys: 1000, config: {retry: 2 s}}]
+END
+metrics >far
+awk '/^steady_latency_p(50|99)_ns/ { good += $2 >= 1e9 && $2 < 1.02e9 } END { exit good != 2 }' far ||
+    fail "$(grep steady_latency far)"
