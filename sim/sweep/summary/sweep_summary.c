@@ -78,17 +78,22 @@ sweep_summary_doubt(const Conditions *conditions,
                     const GArray *properties, bool tests_unmet)
 {
     const char *end = conditions_value(conditions, "end_when");
-    uint64_t drawn = 0, applied = 0, mattered = 0, begun = 0;
+    uint64_t configured = 0, drawn = 0, applied = 0, mattered = 0, begun = 0;
 
     for (unsigned i = 0; i < FAULT_KIND_COUNT; i++) {
-        /* Without traffic, no burst is drawn. */
-        drawn += faults[i].drawn + faults[i].configured;
+        configured += faults[i].configured;
+        drawn += faults[i].drawn;
         begun += faults[i].drawn - faults[i].after_end;
         applied += faults[i].applied;
         mattered += faults[i].mattered;
     }
-    if (drawn > 0 && mattered == 0 && end != NULL &&
+    if (configured + drawn > 0 && mattered == 0 && end != NULL &&
         g_regex_match_simple("(^|[[ ])clients([],]|$)", end, G_REGEX_RAW, 0)) {
+        /* Without traffic, no burst is drawn. */
+        if (drawn == 0) {
+            return g_strdup("no fault was drawn in any run; take more seeds, "
+                            "or let the tests run longer");
+        }
         if (begun > 0 && applied == 0) {
             return g_strdup("no fault hit a node in any run");
         }
@@ -98,7 +103,7 @@ sweep_summary_doubt(const Conditions *conditions,
                 : "no fault mattered in any run",
             "; let the tests run longer, or repeat them in a loop", NULL);
     }
-    if (drawn > 0 && tests_unmet) {
+    if (configured + drawn > 0 && tests_unmet) {
         return g_strdup("no fault met a test in any run: none was in force "
                         "while the tests used the network; check faults.stop, "
                         "and that the tests use the services");

@@ -259,6 +259,8 @@ says 'unknown: in every run, the clients ended before a fault began'
 mkdir -p nights/2026-01-01 && cp -r vain nights/2026-01-01/s
 "$seedbed" trend nights 2>&1 | grep -q 'clients ended before' ||
     fail "trend lacks the reason"
+sweep 2 "$awaited" --set 'faults={random: [{kind: kill, every: 100 h}]}'
+says 'unknown: no fault was drawn in any run'
 sweep 0 "$awaited" --set faults=null
 sweep 0 --set duration=1s
 echo 'sleep 4' >c.sh
