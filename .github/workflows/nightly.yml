@@ -93,6 +93,12 @@ jobs:
         with: {go-version: "1.27", cache: false}
       - uses: actions/setup-node@v6
         with: {node-version: 26}
+      - uses: actions/setup-java@v5
+        with: {distribution: temurin, java-version: 25}
+      # The builds of setup-python need a newer glibc than the container's.
+      - run: |
+          micromamba create -qy -p /opt/python -c conda-forge "python=$(cat .python-version)" pip
+          ln -s /opt/python/bin/python3 /usr/local/bin
       - name: the steps that earlier nights have reached
         uses: actions/cache/restore@v6
         with:
