@@ -24,7 +24,7 @@ fail() {
 }
 
 has_gcc_16() {
-    version=$("${CC:-gcc}" -dumpfullversion 2>/dev/null) && [ "${version%%.*}" -ge 16 ]
+    version=$(${CC:-gcc} -dumpfullversion 2>/dev/null) && [ "${version%%.*}" -ge 16 ]
 }
 
 # The packages of a list, demo, check or all, and others.

@@ -100,7 +100,7 @@ if available go; then
     run 2 'GODEBUG=asyncpreemptoff=1 bin/go forever' --set duration=3s
     says 'a thread is stuck .* in main.main at 0x'
 fi
-if available javac; then
+if available /usr/bin/javac; then
     /usr/bin/javac -d bin "$srcdir/tests/sim/linux/loops/Loops.java"
     run 0 'java -cp bin Loops'
     printed 'java: [0-9]+ times'
