@@ -121,8 +121,8 @@ dnl 13 % of a Raft run.
 MOVES_CFLAGS="-mmemcpy-strategy=vector_loop:256:noalign,libcall:-1:noalign -mmemset-strategy=vector_loop:256:noalign,libcall:-1:noalign"
 SEEDBED_TRY_FLAGS([MOVES_CFLAGS],[takes a strategy for small copies])
 
-dnl In gcc, {0} clears only the first member of a union. But protobuf-c begins
-dnl each oneof so, and then reads its other members.
+dnl In gcc, {0} clears only the first member of a union. But protobuf-c initialises
+dnl each oneof with {0}, and then reads its other members.
 UNION_CFLAGS=-fzero-init-padding-bits=unions
 SEEDBED_TRY_FLAGS([UNION_CFLAGS],[can clear whole unions])
 

@@ -72,7 +72,7 @@ done
     LD_LIBRARY_PATH=/usr/lib/x86_64-linux-gnu ldd "${programs[@]}" "${late[@]}" |
         sed -n 's,^[^/]*\(/.*\) (0x.*,\1,p'
 } | sort -u | while read -r library; do
-    # It may also have turned Debian's link to a file of its own.
+    # If it has redirected Debian's link, take the versioned file that a package owns.
     for file in "$library" "$library".*; do
         ! package=$(package_of "$file" 2>/dev/null) || break
     done

@@ -37,7 +37,7 @@
     });
 
     document.querySelector("#ask input").setAttribute("value", query);
-    results.textContent = found.length > 0 ? "" : "Nothing was found. The pages of the source folders are not searched.";
+    results.textContent = found.length > 0 || query.trim() === "" ? "" : "Nothing was found. The pages of the source folders are not searched.";
     for (const {url, title, text} of found.sort((a, b) => b.score - a.score).slice(0, 20)) {
         const best = text.split(/\n|(?<=\.) /).filter(part => part.includes(" ")).sort((a, b) => matches(b) - matches(a));
 

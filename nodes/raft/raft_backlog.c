@@ -54,8 +54,9 @@ raft_backlog_sample(Raft *raft)
 
         /* Nothing has arrived. No round trip that suits a leader is so long. */
         backlog->builds |= waited > 2 * timeout;
-        /* Under a steady load, no entry is alone. But refusals leave gaps,
-         * which a queue would close and a long way keeps. */
+        /* Under a steady load, no entry is alone. But refusals leave gaps
+         * between entries, which a queue would close. If a gap shows here
+         * although the way is free, the wait comes from long links. */
         if (backlog->alone || (raft->service.bad_since != 0 &&
                                raft_quorum_votes(raft, way_is_free))) {
             backlog->floor = MIN(waited, timeout);

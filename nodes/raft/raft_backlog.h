@@ -4,7 +4,8 @@
  * arrived share the next sync, however slow it is.
  *
  * As in CoDel (RFC 8289), there is a backlog if even the shortest wait is too
- * long. That is an election timeout more than an entry takes alone. */
+ * long. That is an election timeout more than an entry takes without a
+ * queue. */
 #ifndef SEEDBED_RAFT_BACKLOG_H
 #define SEEDBED_RAFT_BACKLOG_H
 

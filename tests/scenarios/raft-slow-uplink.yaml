@@ -1,5 +1,3 @@
-# A leader that refuses in time still gives way if its own links are the cause.
-
 title: An overloaded leader with slow links gives way
 duration: 11 s
 

@@ -31,8 +31,8 @@ outbox_read(Outbox *outbox, const Input *input, Effects *fx)
     Slice datagram;
     Frame frame;
 
-    /* Without its report, an attempt could start again. A later start of the
-     * node would then send that report for the new process. */
+    /* If the node went on, it could run a stopped attempt again. After a crash,
+     * it would send the old report for the new process. */
     if (input->read.error != 0 && input->read.error != ENOENT) {
         effects_halt(fx, "executor: cannot read " OUTBOX_FILE
                          "; repair it or move it away");
