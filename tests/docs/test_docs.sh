@@ -82,7 +82,7 @@ fi
 # test_tutorials.sh has the other pages.
 if [ $# = 0 ]; then
     set -- docs/simulate/{design-reviews,membership,scheduler}.md \
-        docs/test/{maelstrom,own-cluster}.md
+        docs/test/{own-server,sweeps,debugging,snapshots,maelstrom,own-cluster}.md
 fi
 for page in "$@"; do
     case $commands,${page##*/} in

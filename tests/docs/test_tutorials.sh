@@ -13,5 +13,4 @@ set -eu
 ! grep -rE '(\.|build)/seedbed[a-z-]* ' "$srcdir/README.md" "$srcdir/docs" --include='*.md' ||
     fail "write commands without a folder, as in 'seedbed run'"
 "$srcdir/tests/docs/test_docs.sh" README.md docs/{start/tutorial,concepts/README}.md \
-    docs/simulate/{scenario,replay,test-plans,scripts,raft,broker,platform,live}.md \
-    docs/test/{own-server,sweeps,debugging,snapshots}.md
+    docs/simulate/{scenario,replay,test-plans,scripts,raft,broker,platform,live}.md

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-SHELL_TESTS += %D%/test_nightly.sh %D%/test_kinds.sh %D%/test_first_bad_commit.sh
+SHELL_TESTS += %D%/test_nightly.sh %D%/test_kinds.sh
+SLOW_TESTS += %D%/test_first_bad_commit.sh
 
 # One night of sweeps, as an example for cron, systemd and CI.
 nightlydir = $(pkgdatadir)/examples

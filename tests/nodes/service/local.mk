@@ -16,4 +16,4 @@ TEST_MODULES += %D%/team.so
 %D%/team.so: $(dist_serviceexample_DATA) libseedbed-service.a
 %D%/team.so: MODULE_LIBS = libseedbed-service.a $(XXHASH_LIBS)
 SHELL_TESTS += %D%/test_busy_clients.sh
-SHELL_TESTS += %D%/test_overload.sh
+SLOW_TESTS += %D%/test_overload.sh

@@ -15,7 +15,8 @@ SHELL_TESTS += %D%/test_tries_quick.sh %D%/test_twins_quick.sh
 SHELL_TESTS += %D%/test_twins_inside_quick.sh
 SHELL_TESTS += %D%/test_source_line_quick.sh
 SLOW_TESTS += %D%/test_hooks.sh %D%/test_inside.sh %D%/test_late.sh
-SLOW_TESTS += %D%/test_long.sh %D%/test_order.sh %D%/test_restarts.sh
+SLOW_TESTS += %D%/test_long.sh %D%/test_long_routes.sh
+SLOW_TESTS += %D%/test_order.sh %D%/test_restarts.sh
 SLOW_TESTS += %D%/test_tries.sh %D%/test_twins.sh %D%/test_twins_inside.sh
 SLOW_TESTS += %D%/test_source_line.sh
 

@@ -1,6 +1,6 @@
 # shellcheck shell=sh disable=SC2154,SC2034  # sourced by the tests
 # SPDX-License-Identifier: Apache-2.0
-# What test_long.sh and test_long_quick.sh share.
+# What the tests of long suites share.
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
 requires /usr/bin/python3 sqlite3
 for file in long.py lean.py long.yaml; do cp "$srcdir/tests/sim/seedbed_test/tries/$file" .; done
