@@ -58,9 +58,8 @@ typedef struct Check {
     const CheckOrigin *origin;
     uint64_t left_out; /* operations that @origin excuses */
     uint64_t lines;
-    uint64_t cut_line; /* see history_reader_cut_line() */
-    bool unread;       /* a limit was reached before the end of the history */
-    size_t memory;     /* the limit */
+    bool unread;   /* a limit was reached before the end of the history */
+    size_t memory; /* the limit */
     uint64_t started, stop_at; /* of the real clock, ns */
 } Check;
 
@@ -251,12 +250,6 @@ judge(const Question *question)
         if (bad && !question->quiet) {
             try_other_start(&check, options);
         }
-        if (check.cut_line > 0) {
-            command_complain("check",
-                             "warning: %s:%" PRIu64 ": the last line has no "
-                             "end; if the file was cut off, check a whole copy",
-                             check.name, check.cut_line);
-        }
         status = statuses[check.verdict];
         if (!bad) {
             svg = NULL;
@@ -438,7 +431,14 @@ read_history(Check *check, GError **error)
     history_reader_set_memory(reader, check->memory);
     while (limit == NULL && history_reader_next(reader, &event, &mistake) > 0) {
         check->lines = history_reader_line(reader);
-        check_hints_see(&check->hints, &event, check->lines);
+        if (!check_hints_see(&check->hints, &event, check->lines)) {
+            g_set_error(&mistake, G_FILE_ERROR, G_FILE_ERROR_INVAL,
+                        "%s:%" PRIu64 ": the operation ends at an earlier time "
+                        "than a line above its start; sort the lines by time, "
+                        "or remove times of different clocks",
+                        check->name, check->lines);
+            break;
+        }
         if (!linear_add(check->linear, &event, check->lines, &mistake)) {
             if (check_origin_excuses(check->origin, &event)) {
                 check->left_out += event.type == HISTORY_INVOKE;
@@ -458,7 +458,6 @@ read_history(Check *check, GError **error)
             limit = TIME_REACHED;
         }
     }
-    check->cut_line = history_reader_cut_line(reader);
     history_reader_free(reader);
     if (g_error_matches(mistake, G_FILE_ERROR, G_FILE_ERROR_NOMEM)) {
         limit = MEMORY_REACHED;

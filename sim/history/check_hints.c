@@ -13,17 +13,33 @@ is(const HistoryEvent *event, const char *function)
            memcmp(event->function.data, function, event->function.size) == 0;
 }
 
-void
+static bool
+see_time(CheckHints *hints, const HistoryEvent *event, uint64_t line)
+{
+    void *process = GSIZE_TO_POINTER(event->process), *above = NULL;
+
+    if (event->time < hints->latest && hints->backward == 0) {
+        hints->backward = line;
+        hints->late = g_hash_table_new(NULL, NULL);
+    }
+    if (event->type == HISTORY_INVOKE && event->time < hints->latest) {
+        g_hash_table_insert(hints->late, process,
+                            GSIZE_TO_POINTER(hints->latest));
+    } else if (hints->late != NULL) {
+        g_hash_table_steal_extended(hints->late, process, NULL, &above);
+    }
+    hints->latest = MAX(hints->latest, event->time);
+    return event->time >= GPOINTER_TO_SIZE(above);
+}
+
+bool
 check_hints_see(CheckHints *hints, const HistoryEvent *event, uint64_t line)
 {
-    if (!event->untimed) {
-        if (event->time < hints->latest && hints->backward == 0) {
-            hints->backward = line;
-        }
-        hints->latest = MAX(hints->latest, event->time);
+    if (!event->untimed && !see_time(hints, event, line)) {
+        return false;
     }
     if (event->type != HISTORY_OK || hints->first != NULL) {
-        return;
+        return true;
     }
     /* Some stores answer "" for a key that is absent, at any time. */
     if ((is(event, "read") || is(event, "get")) && !event->pair &&
@@ -37,12 +53,14 @@ check_hints_see(CheckHints *hints, const HistoryEvent *event, uint64_t line)
         hints->first = g_string_free(text, FALSE);
     }
     hints->answered = true;
+    return true;
 }
 
 void
 check_hints_clear(CheckHints *hints)
 {
     g_clear_pointer(&hints->first, g_free);
+    g_clear_pointer(&hints->late, g_hash_table_unref);
 }
 
 void

@@ -11,9 +11,14 @@ typedef struct CheckHints {
     bool answered;     /* some operation has ended with ok */
     SimTime latest;    /* the latest time so far */
     uint64_t backward; /* the first line with an earlier time, or 0 */
+    GHashTable
+        *late; /* process -> `latest` at its invoke, if that ran backwards */
 } CheckHints;
 
-void check_hints_see(CheckHints *hints, const HistoryEvent *event,
+/* Returns false if @event ends its operation at an earlier time than a line
+ * above the invoke. Threads that share a clock and a file cannot write that,
+ * although they may swap neighbouring lines. */
+bool check_hints_see(CheckHints *hints, const HistoryEvent *event,
                      uint64_t line);
 void check_hints_clear(CheckHints *hints);
 /* @error refuses @event. Adds a hint if --independent may be missing. */

@@ -116,9 +116,6 @@ int history_reader_next(HistoryReader *reader, HistoryEvent *event,
                         GError **error);
 /* The line of the last event, from 1. */
 uint64_t history_reader_line(const HistoryReader *reader);
-/* Returns the number of the last line if it has no end and is no operation, in
- * a notation of columns. Otherwise returns 0. */
-uint64_t history_reader_cut_line(const HistoryReader *reader);
 
 const char *history_type_text(HistoryType type);
 /* Returns the name or the number of a process, the caller's. */

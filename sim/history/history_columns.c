@@ -11,8 +11,8 @@
     "found an operation in an unexpected place; a log has each right after "   \
     "jepsen.print or jepsen.util"
 #define CUT_LINE                                                               \
-    "the last line has no end and may be a part of an operation; check a "     \
-    "whole copy, or add the line end"
+    "the last line has no end, so the file may be cut off; check a whole "     \
+    "copy, or add the line end"
 
 /* Jepsen logs operations as jepsen.print since 0.3.12. */
 static const char *const loggers[] = {"jepsen.print", "jepsen.util"};
@@ -291,23 +291,6 @@ read_json_log(FormReader *reader, const char *end, GString *out)
     return strstr(entry->str, "\"message\":") != NULL;
 }
 
-/* Returns true if a line that begins with this text may be an operation. */
-static bool
-may_begin_operation(HistoryColumnsKind kind, const char *at, const char *end)
-{
-    const char *logger = find_after(at, end, "jepsen.");
-
-    if (kind != HISTORY_COLUMNS_LOG) {
-        return kind == HISTORY_COLUMNS_TEXT && at < end && *at != ';';
-    }
-    for (unsigned i = 0; i < G_N_ELEMENTS(loggers); i++) {
-        if (find_after(at, end, loggers[i]) != NULL) {
-            return true;
-        }
-    }
-    return logger != NULL ? skip_column(logger, end) == end : at < end;
-}
-
 void
 history_columns_read(HistoryColumns *columns, FormReader *reader, GString *out)
 {
@@ -318,8 +301,9 @@ history_columns_read(HistoryColumns *columns, FormReader *reader, GString *out)
     reader->at += text_start_mark(reader->at, (size_t)(end - reader->at));
     line = reader->at;
     reader->at = skip_blanks(line, end);
-    if (end == reader->end &&
-        may_begin_operation(columns->kind, reader->at, end)) {
+    /* A part of a line of columns can be valid. A part of JSON cannot. */
+    if (end == reader->end && reader->at < end &&
+        columns->kind != HISTORY_COLUMNS_JSON_LOG) {
         reader->at = end;
         reader->wrong = CUT_LINE;
         return;

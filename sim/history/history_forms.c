@@ -13,7 +13,6 @@ typedef struct Progress {
     bool edn;
     char close;    /* of the list that has all operations, or 0 */
     bool closed;   /* that list has ended */
-    bool cut;      /* the last line of columns has no end */
     uint64_t line; /* of the last step that read more than a blank */
     HistoryColumns columns;
 } Progress;
@@ -71,8 +70,6 @@ step(Progress *progress, FormReader *reader, GString *out)
     if (progress->columns.kind != HISTORY_COLUMNS_NONE) {
         progress->line = reader->line;
         history_columns_read(&progress->columns, reader, out);
-        progress->cut = progress->columns.kind != HISTORY_COLUMNS_JSON_LOG &&
-                        reader->line == progress->line;
         return;
     }
     if (form_skip_one(reader)) {
@@ -189,12 +186,6 @@ history_forms_next(HistoryForms *forms, HistoryLine *cursor, uint64_t *line,
                             .form = true,
                             .edn = progress->edn};
     return 1;
-}
-
-uint64_t
-history_forms_cut_line(const HistoryForms *forms)
-{
-    return forms->progress.cut ? forms->progress.line : 0;
 }
 
 HistoryForms *

@@ -19,7 +19,5 @@ void history_forms_free(HistoryForms *forms);
  * *@line to its line. Returns 1, 0 at the end, or -1 and @error. */
 int history_forms_next(HistoryForms *forms, HistoryLine *cursor, uint64_t *line,
                        GError **error);
-/* See history_reader_cut_line(). */
-uint64_t history_forms_cut_line(const HistoryForms *forms);
 
 #endif

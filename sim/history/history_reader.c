@@ -213,12 +213,6 @@ history_reader_line(const HistoryReader *reader)
     return reader->number;
 }
 
-uint64_t
-history_reader_cut_line(const HistoryReader *reader)
-{
-    return reader->forms != NULL ? history_forms_cut_line(reader->forms) : 0;
-}
-
 static HistoryReader *
 make(const char *name, Unpacked source, bool owned)
 {

@@ -35,7 +35,14 @@ cat >late.jsonl <<EOF
 {"process":1,"type":"invoke","f":"read","value":null,"time":1}
 {"process":1,"type":"ok","f":"read","value":5,"time":2}
 EOF
-expect 0 "$seedbed" check -m register late.jsonl
+# The times say that the read saw a later write, and the lines that it did not.
+expect 254 "$seedbed" check -m register late.jsonl
+complains "seedbed check: late.jsonl:4: the operation ends at an earlier time than a line above its start; sort the lines by time, or remove times of different clocks"
+sed 's/,"time":.//' late.jsonl >untimed.jsonl
+expect 0 "$seedbed" check -m register untimed.jsonl
+# A thread may read the clock, and write its line after those of others.
+sed 's/"time":2/"time":4/' late.jsonl >threads.jsonl
+expect 0 "$seedbed" check -m register threads.jsonl
 says '^times run backwards on line 3: '
 
 echo '{"process":0,"type":"invoke","f":"write","value":[3,1]}' >tuples.jsonl
@@ -246,19 +253,16 @@ done
 printf '0 :invoke :write 12\n0 :ok :write 1' >cut.txt
 refuses_cut() {
     expect 254 "$seedbed" check "${1%:*}"
-    complains "seedbed check: $1: the last line has no end and may be a part of an operation; check a whole copy, or add the line end"
+    complains "seedbed check: $1: the last line has no end, so the file may be cut off; check a whole copy, or add the line end"
 }
 refuses_cut cut.txt:2
 echo 2 >>cut.txt
 sed 's/^/INFO jepsen.util - /' cut.txt >whole.log
 for line in 20 'INFO [jepsen worker 0] ' 'INFO jepsen.ut' 'INFO jepsen.print: 0' \
-    'INFO jepsen.util - 0 :invoke :write 1'; do
+    'INFO jepsen.util - 0 :invoke :write 1' 'INFO jepsen.core - Everything looks'; do
     { cat whole.log && printf %s "$line"; } >cut.log
     refuses_cut cut.log:3
 done
-{ cat whole.log && printf 'INFO jepsen.core - Everything looks'; } >cut.log
-expect 0 "$seedbed" check cut.log
-grep -q 'warning: cut.log:3: the last line has no end' stderr || fail 'no warning'
 for file in cut.txt whole.log; do
     expect 0 "$seedbed" check $file
     [ ! -s stderr ] || fail "a warning about a whole file"
