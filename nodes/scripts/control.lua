@@ -307,6 +307,8 @@ local function state_metric(name, value, kind, about)
   local whole = type(value) == "number" and value >= 0 and
                   math.tointeger(math.floor(value + 0.5))
   expect(whole, value, "a number of at least 0")
+  expect(value == 0 or value >= 1, value,
+         "0 or at least 1, because metrics are rounded; use a smaller unit, such as ppm")
   core.probe("script", name, math.tointeger(value) or whole, kind)
   -- Any other third argument may be a further result of a call, as of assert().
   expect(about ~= "more" and about ~= "less", about, "a table")

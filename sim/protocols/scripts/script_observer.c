@@ -93,6 +93,12 @@ metric(lua_State *lua)
         !(value >= 0 && value < 0x1p63)) {
         luaL_error(lua, "expected a metric's name and a number of at least 0");
     }
+    if (value > 0 && value < 1) {
+        luaL_error(lua,
+                   "found %f, expected 0 or at least 1, because metrics are "
+                   "rounded; use a smaller unit, such as ppm",
+                   value);
+    }
     script_checks_metric(checks_family(self->checks, &script_checks_family),
                          self->node, lua_tostring(lua, 1),
                          (uint64_t)(lua_isinteger(lua, 2)

@@ -109,6 +109,8 @@ raises("expected a list", choose, {})
 raises("expected a chance", chance, 10)
 raises("a client has no disk", disk.append, "log", "x")
 raises("expected a number of at least 0", metric, "size", -1)
+raises("found 0.4, expected 0 or at least 1", metric, "error_share", 0.4)
+raises("found 0.97, expected 0 or at least 1", count, "cost", 0.97)
 
 -- These tasks make more effects than one step may have.
 for i = 1, config.tasks do

@@ -47,6 +47,7 @@ says 'not true: one speaker'
 
 observe 1 't.yaml:9: assertion failed: assert\(role.role ~= 3\)' \
     'on("raft.role", function(role)' '  assert(role.role ~= 3)' 'end)'
+observe 1 'found 0.4, expected 0 or at least 1' 'on("said", function() metric("share", 0.4) end)'
 observe 1 'observer at 2.000.*not true: never' 'latest("said")' \
     'at_end("never", function() return false end)'
 observe 1 "t.yaml:8: attempt to call a nil value \(global 'fault'\)" 'fault{}'

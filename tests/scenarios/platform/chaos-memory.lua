@@ -43,7 +43,7 @@ while now() < began + duration("43 s") do
   end
   sleep("950 ms")
 end
-metric("pressure_percent", 100 * high / samples)
+metric("pressure_percent", math.floor(100 * high / samples + 0.5))
 metric("memory_percent", math.ceil(most))
 await(burst)
 metric("refused_for_memory", refused)

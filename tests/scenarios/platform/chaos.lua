@@ -48,7 +48,7 @@ function chaos.run_users(rate, time, route)
   metric("attempted", attempted)
   metric("availability_percent",
          math.min(100 * stores.in_time // stores.begun, 100 * gets.in_time // gets.begun))
-  metric("errors_per_million", 1e6 * (attempted - totals.ok) / attempted)
+  metric("errors_per_million", math.floor(1e6 * (attempted - totals.ok) / attempted + 0.5))
   return stored
 end
 

@@ -95,5 +95,5 @@ assert(age > duration("30 s") and age <= duration("61 s"), "events are kept for 
 metric("jobs", jobs)
 metric("events_analysed", analysed)
 for outcome, number in pairs(outcomes) do metric("requests_" .. outcome, number) end
-metric("errors_per_million", 1e6 * (1 - outcomes.ok / (requests + prevented)))
+metric("errors_per_million", math.floor(1e6 * (1 - outcomes.ok / (requests + prevented)) + 0.5))
 metric("requests", requests)
