@@ -155,8 +155,7 @@ share_unit(GPtrArray *values)
     for (unsigned i = 0; i + 1 < values->len; i++) {
         const char *value = values->pdata[i];
 
-        /* Sizes need no unit, so null,512,4KiB means 512 bytes. */
-        if (strcmp(value, "null") == 0 && !g_str_has_suffix(unit, "B")) {
+        if (strcmp(value, "null") == 0) {
             continue;
         }
         if (value[0] == '\0' || number_length(value) != strlen(value)) {

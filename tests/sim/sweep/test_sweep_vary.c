@@ -28,7 +28,8 @@ static const struct {
     {{"a=1,2..3 ms"}, false, "A a=1\nA a=2..3 ms\n"},
     {{"a=x,5%"}, false, "A a=x\nA a=5%\n"},
     {{"a=null,1,3ms"}, false, "A a=null\nA a=1ms\nA a=3ms\n"},
-    {{"a=null,512,4KiB"}, false, "A a=null\nA a=512\nA a=4KiB\n"},
+    {{"a=null,1,4KiB"}, false, "A a=null\nA a=1KiB\nA a=4KiB\n"},
+    {{"a=null,512B,4KiB"}, false, "A a=null\nA a=512B\nA a=4KiB\n"},
     /* apostrophes */
     {{"a=it's,other"}, false, "A a=it's\nA a=other\n"},
     {{"a=it's,José's,'b,c'"}, false, "A a=it's\nA a=José's\nA a='b,c'\n"},
