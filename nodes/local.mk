@@ -27,7 +27,7 @@ libnodes_a_SOURCES += %D%/ports.h %D%/probes.h %D%/probes.def
 libnodes_a_SOURCES += %D%/quantity.c %D%/quantity.h
 libnodes_a_SOURCES += %D%/sometimes.h %D%/sometimes.def
 libnodes_a_SOURCES += %D%/tags.c %D%/tags.h
-libnodes_a_SOURCES += %D%/text_start.h
+libnodes_a_SOURCES += %D%/csv_guard.h %D%/text_start.h
 
 # What a node program built out of tree links, and what it includes. Installed
 # headers are where they are installed.

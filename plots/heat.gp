@@ -6,8 +6,10 @@ scripts = ARG1; picture = ARG2; format = ARG3; given = ARG6; caption = ARG7; add
 load scripts . "/sweep_words.gp"
 axis = more(1)
 label = last_word
+# The CSV file has an apostrophe before a text such as -5ms, for spreadsheets.
+plain(text) = text[1:1] eq "'" && strstrt("=+-@", text[2:2]) > 0 ? text[2:*] : text
 # The label of a value on an axis, or its number.
-tic(which, number, field) = strstrt(extra(7), which) > 0 ? sprintf("%s%d", which, int(column(number)) + 1) : strcol(field)
+tic(which, number, field) = strstrt(extra(7), which) > 0 ? sprintf("%s%d", which, int(column(number)) + 1) : plain(strcol(field))
 x_letters = 0
 y_letters = 0
 partial = 0

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* `seedbed csv`: prints CSV so that a spreadsheet computes no cell (CWE-1236).
- * The files themselves keep their exact values, because programs read them. */
+ * It is for files of other programs and of older releases. */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -22,8 +22,8 @@ print_cell(const GString *cell)
         fputs(cell->str, stdout);
         return;
     }
-    /* A spreadsheet may skip blanks and NUL, and hide one apostrophe. */
-    fputs(strchr("=+-@'", first) != NULL ? "\"'" : "\"", stdout);
+    /* A spreadsheet may skip blanks and NUL. */
+    fputs(strchr("=+-@", first) != NULL ? "\"'" : "\"", stdout);
     for (const char *at = text; at < cell->str + cell->len - quoted; at++) {
         if (*at == '"' && !quoted) {
             putchar('"');

@@ -8,6 +8,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "nodes/csv_guard.h"
 #include "sim/nights/trend_private.h"
 #include "sim/protocols/protocol_metrics.h"
 #include "sim/sweep/database/results_private.h"
@@ -147,9 +148,9 @@ append_record(GString *out, const TrendRecord *record)
 static const char *
 cell_of(const char *text)
 {
-    g_autofree char *plain = g_strdelimit(g_strdup(text ?: ""), "\t\r\n", ' ');
+    g_autofree char *cell = g_strconcat(csv_guard(text ?: ""), text, NULL);
 
-    return g_intern_string(plain);
+    return g_intern_string(g_strdelimit(cell, "\t\r\n", ' '));
 }
 
 /* Adds @record, or replaces the one of its night and scenario. */

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <stdio.h>
 
+#include "nodes/csv_guard.h"
 #include "nodes/declared/envelope.h"
 #include "nodes/host/stamp.h"
 #include "nodes/live/live_standard.h"
@@ -28,12 +29,11 @@ static const char help[] =
     "  --stale                   read from one node, even without a quorum\n"
     "  --tenant NAME             act for this tenant\n"
     "  --csv TABLE               print all rows of a table\n"
+    "  --exact                   with --csv: write =1+2, not '=1+2\n"
     "  --help, --version\n"
     "\n"
     "Without an operation, it lists them. If JSON is -, it is read from "
     "stdin.\n"
-    "For a spreadsheet, keep =1+2 as text: seedbed-call --csv TABLE | seedbed "
-    "csv\n"
     "\n"
     "Exit codes: 0 done; 1 the service has refused; 2 unknown, the command "
     "may\n"
@@ -44,7 +44,7 @@ typedef struct Tool {
     char *tenant, *csv;
     unsigned timeout_ms;
     int wait_ms;
-    gboolean stale, help, version;
+    gboolean stale, exact, help, version;
     KvClient *client;
     Arena arena;
     KvAnswer answer;
@@ -137,6 +137,21 @@ query(Tool *tool, const char *name, Slice body,
                : code;
 }
 
+/* Prints whole rows, in which the node has put each text in quotes. */
+static void
+print_rows(const char *csv, bool exact)
+{
+    g_auto(GStrv) parts = g_strsplit(csv, "\"", -1);
+
+    for (size_t i = 0; parts[i] != NULL; i++) {
+        /* Otherwise the quote ends a text, or is the second of a pair. */
+        bool opens = i == 1 || (i % 2 == 1 && parts[i - 1][0] != '\0');
+
+        printf("%s%s%s", i > 0 ? "\"" : "",
+               opens && !exact ? csv_guard(parts[i]) : "", parts[i]);
+    }
+}
+
 static int
 export_table(Tool *tool)
 {
@@ -153,8 +168,10 @@ export_table(Tool *tool)
                      arena_pack(&tool->arena,
                                 &seedbed__call__export__descriptor, &request),
                      &seedbed__call__exported__descriptor, (void **)&page);
-        if (page == NULL || fputs(page->csv, stdout) < 0 ||
-            page->after.len == 0) {
+        if (page != NULL) {
+            print_rows(page->csv, tool->exact);
+        }
+        if (page == NULL || page->after.len == 0) {
             break;
         }
         g_free(after);
@@ -264,6 +281,7 @@ run(Tool *tool, int argc, char **argv)
         {"stale", 0, 0, G_OPTION_ARG_NONE, &tool->stale, NULL, NULL},
         {"tenant", 0, 0, G_OPTION_ARG_FILENAME, &tool->tenant, NULL, NULL},
         {"csv", 0, 0, G_OPTION_ARG_FILENAME, &tool->csv, NULL, NULL},
+        {"exact", 0, 0, G_OPTION_ARG_NONE, &tool->exact, NULL, NULL},
         {"help", 'h', 0, G_OPTION_ARG_NONE, &tool->help, NULL, NULL},
         {"version", 0, 0, G_OPTION_ARG_NONE, &tool->version, NULL, NULL},
         {NULL, 0, 0, G_OPTION_ARG_NONE, NULL, NULL, NULL},

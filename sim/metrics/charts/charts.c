@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "nodes/csv_guard.h"
 #include "sim/util/whole_file.h"
 
 #define CHARTS_ERROR (g_quark_from_static_string("seedbed-charts"))
@@ -169,9 +170,10 @@ charts_save(const Charts *charts, const char *folder, GError **error)
         const ChartRow *row = charts_row(charts, i);
 
         fprintf(whole_file_stream(file),
-                "%s,%" PRIu64 ",%" PRIu64 ",%u,%u,%s,\"%s\"\n",
+                "%s,%" PRIu64 ",%" PRIu64 ",%u,%u,%s%s,\"%s%s\"\n",
                 looks[row->look], row->start, row->end, row->low, row->high,
-                row->meaning, row->text);
+                csv_guard(row->meaning), row->meaning, csv_guard(row->text),
+                row->text);
     }
     return whole_file_finish(file, error);
 }
@@ -203,9 +205,13 @@ read_row(Charts *charts, const char *line)
             return "two times and two percentages";
         }
     }
-    row = (ChartRow){(ChartLook)look,      numbers[0],           numbers[1],
-                     (unsigned)numbers[2], (unsigned)numbers[3], fields[5],
-                     fields[6] + 1};
+    row = (ChartRow){(ChartLook)look,
+                     numbers[0],
+                     numbers[1],
+                     (unsigned)numbers[2],
+                     (unsigned)numbers[3],
+                     csv_guard_skip(fields[5]),
+                     csv_guard_skip(fields[6] + 1)};
     wanted = expected(charts, &row);
     if (wanted == NULL) {
         charts_add(charts, row);

@@ -5,6 +5,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "nodes/csv_guard.h"
 #include "sim/sweep/ask/question_search.h"
 #include "sim/sweep/ask/question_words.h"
 #include "sim/util/json_text.h"
@@ -93,7 +94,7 @@ question_export_summary(SweepSummary *summary, const SweepTable *table,
 static void
 add_text(GString *csv, const char *text)
 {
-    g_string_append_c(csv, '"');
+    g_string_append_printf(csv, "\"%s", csv_guard(text));
     for (const char *at = text; *at != '\0'; at++) {
         g_string_append_printf(csv, *at == '"' ? "%c\"" : "%c", *at);
     }

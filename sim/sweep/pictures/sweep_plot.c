@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "nodes/csv_guard.h"
 #include "sim/report/gnuplot.h"
 #include "sim/report/plot.h"
 #include "sim/sweep/summary/sweep_choice.h"
@@ -344,7 +345,8 @@ const char *
 sweep_plot_quoted(const char *text)
 {
     g_autofree char *single = g_strdelimit(g_strdup(text), "\"", '\'');
-    g_autofree char *field = g_strdup_printf("\"%s\"", single);
+    g_autofree char *field =
+        g_strdup_printf("\"%s%s\"", csv_guard(single), single);
 
     return g_intern_string(field);
 }

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "nodes/csv_guard.h"
 #include "sim/sweep/merge/merge.h"
 #include "sim/sweep/database/results_private.h"
 #include "sim/sweep/summary/sweep_known.h"
@@ -545,18 +546,16 @@ sweep_export_csv(const SweepSummary *summary, const char *path, GError **error)
 static void
 write_field(FILE *stream, const char *text)
 {
-    if (strpbrk(text, ",\"\r\n") == NULL) {
-        fputs(text, stream);
-        return;
-    }
-    fputc('"', stream);
+    const char *quote = strpbrk(text, ",\"\r\n") != NULL ? "\"" : "";
+
+    fprintf(stream, "%s%s", quote, csv_guard(text));
     for (const char *at = text; *at != '\0'; at++) {
         if (*at == '"') {
             fputc('"', stream);
         }
         fputc(*at, stream);
     }
-    fputc('"', stream);
+    fputs(quote, stream);
 }
 
 static Results *

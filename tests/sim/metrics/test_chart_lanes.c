@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Bars and curves of a long run stay small and true. */
 #include <check.h>
+#include <stdio.h>
 
 #include "sim/metrics/charts/bars.h"
 #include "sim/metrics/charts/curve.h"
@@ -91,6 +92,26 @@ START_TEST(a_curve_keeps_means_and_peaks)
 }
 END_TEST
 
+START_TEST(a_formula_has_a_guard_only_in_the_file)
+{
+    g_autoptr(Charts) charts = charts_new(), loaded = NULL;
+    g_autofree char *folder = g_dir_make_tmp(NULL, NULL), *text = NULL;
+    g_autofree char *path = g_build_filename(folder, CHARTS_FILE, NULL);
+
+    charts_add(charts, (ChartRow){.meaning = "test", .text = "'a'"});
+    charts_add(charts,
+               (ChartRow){.look = CHART_LANE, .meaning = "@a", .text = "=1+2"});
+    ck_assert(charts_save(charts, folder, NULL));
+    ck_assert(g_file_get_contents(path, &text, NULL, NULL));
+    loaded = charts_load(folder, 2, NULL);
+    ck_assert(remove(path) == 0 && remove(folder) == 0);
+    ck_assert_ptr_nonnull(strstr(text, ",'@a,\"'=1+2\"\n"));
+    ck_assert_str_eq(charts_row(loaded, 0)->text, "'a'");
+    ck_assert_str_eq(charts_row(loaded, 1)->meaning, "@a");
+    ck_assert_str_eq(charts_row(loaded, 1)->text, "=1+2");
+}
+END_TEST
+
 int
 main(void)
 {
@@ -103,6 +124,7 @@ main(void)
     tcase_add_test(tcase, equal_bars_stay_in_all_parts_of_the_run);
     tcase_add_test(tcase, large_and_notable_bars_stay_and_do_not_overlap);
     tcase_add_loop_test(tcase, a_curve_keeps_means_and_peaks, 0, 2);
+    tcase_add_test(tcase, a_formula_has_a_guard_only_in_the_file);
     suite_add_tcase(suite, tcase);
     srunner_run_all(runner, CK_NORMAL);
     failed = srunner_ntests_failed(runner);

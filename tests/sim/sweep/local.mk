@@ -7,6 +7,7 @@ UNIT_TESTS += %D%/test_sweep_junit_csv
 UNIT_TESTS += %D%/test_sweep_pairs
 UNIT_TESTS += %D%/test_sweep_plot
 UNIT_TESTS += %D%/test_sweep_vary
+SLOW_TESTS += %D%/test_csv_formulas.sh
 SLOW_TESTS += %D%/test_differences.sh
 SLOW_TESTS += %D%/test_ask.sh
 SHELL_TESTS += %D%/test_merge.sh

@@ -49,9 +49,9 @@ add(Results *results, uint64_t first, uint64_t count, ResultsVerdict verdict,
     g_free(row);
 }
 
-/* The file that a CI server gets of what is in the folder. */
+/* The file that @export writes of what is in the folder. */
 static char *
-junit(void)
+exported(typeof(sweep_export_csv) *export)
 {
     const SweepVariant variant = {.name = (char *)"", .build = 'A'};
     const RunOptions run = {.scenario = "x.yaml"};
@@ -63,7 +63,7 @@ junit(void)
     char *text = NULL;
 
     ck_assert_ptr_nonnull(summary);
-    ck_assert(sweep_export_junit(summary, path, NULL));
+    ck_assert(export(summary, path, NULL));
     sweep_summary_free(summary);
     ck_assert(g_file_get_contents(path, &text, NULL, NULL));
     return text;
@@ -93,7 +93,7 @@ START_TEST(many_failures)
     add(results, 100, 5 + more, RESULTS_VIOLATED, "node 1 voted twice");
     ck_assert(results_commit(results, NULL));
     results_close(results);
-    text = junit();
+    text = exported(sweep_export_junit);
     if (_i == 0) {
         ck_assert_ptr_nonnull(strstr(text, "tests=\"14\" failures=\"9\" "
                                            "errors=\"0\" skipped=\"3\""));
@@ -113,6 +113,24 @@ START_TEST(many_failures)
 }
 END_TEST
 
+START_TEST(a_message_is_no_formula)
+{
+    g_autofree char *path = g_build_filename(folder, RESULTS_FILE, NULL);
+    g_autofree char *text = NULL;
+    Results *results = results_open(path, true, NULL);
+
+    ck_assert(results_add_variant(results, 1, 'A', "", NULL, NULL));
+    ck_assert(results_begin(results, NULL));
+    add(results, 1, 1, RESULTS_UNKNOWN, "=1+2");
+    add(results, 2, 1, RESULTS_UNKNOWN, "@a,\"b\"");
+    ck_assert(results_commit(results, NULL));
+    results_close(results);
+    text = exported(sweep_export_csv);
+    ck_assert_uint_eq(occurrences(text, ",'=1+2,"), 1);
+    ck_assert_uint_eq(occurrences(text, ",\"'@a,\"\"b\"\"\","), 1);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -123,6 +141,7 @@ main(void)
 
     tcase_add_checked_fixture(cases, set_up, tear_down);
     tcase_add_loop_test(cases, many_failures, 0, 2);
+    tcase_add_test(cases, a_message_is_no_formula);
     suite_add_tcase(suite, cases);
     srunner_run_all(runner, CK_NORMAL);
     failed = srunner_ntests_failed(runner);

@@ -5,6 +5,7 @@
 
 #include <inttypes.h>
 
+#include "nodes/csv_guard.h"
 #include "nodes/node_set.h"
 #include "sim/util/whole_file.h"
 
@@ -252,6 +253,7 @@ put_row(FILE *file, const JobRow *row, const uint64_t *bases)
     if (name->len == 0) {
         g_string_printf(name, "line %u", job->line);
     }
+    g_string_prepend(name, csv_guard(name->str));
     g_string_replace(name, "\"", "\"\"", 0);
     fprintf(file, strpbrk(name->str, ",\"\r\n") != NULL ? "\"%s\",%u" : "%s,%u",
             name->str, row->client);

@@ -126,6 +126,20 @@ if available sqlite3; then
     [ "$(sqlite3 :memory: '.import --csv table.csv t' \
         'select count(*), sum(balance) from t')" = '9|310' ] || fail "sqlite3"
 fi
+# A spreadsheet computes no name, but programs can still get them unchanged.
+for name in '=1+2' ' @a\"=b' '-5'; do
+    expect 0 name bank.deposit "{\"name\": \"$name\"}"
+done
+call --csv bank.accounts >table.csv
+call --csv bank.accounts --exact >exact.csv
+diff exact.csv table.csv | grep '^[<>]' >changed || true
+diff - changed <<'END' || fail "other names have a guard"
+< " @a""=b",0,0
+> "' @a""=b",0,0
+< "=1+2",0,0
+> "'=1+2",0,0
+END
+"$bin/seedbed" csv <table.csv | grep -qx "\"'=1+2\",0,0" || fail "seedbed csv guards a text twice"
 
 # A script calls the same nodes.
 cat >calls.lua <<'END'
@@ -140,7 +154,7 @@ END
     >out 2>&1 || fail "seedbed script: $(cat out)"
 
 # Without a quorum.
-expect 0 '"mode":"normal".*"name":"bank.accounts","rows":9,' \
+expect 0 '"mode":"normal".*"name":"bank.accounts","rows":12,' \
     --connect unix:client1 cluster.status
 stop 2 3
 until call cluster.status | grep -q '"mode":"safe_mode"'; do sleep 0.05; done
