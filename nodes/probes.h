@@ -255,6 +255,8 @@ typedef enum ProbeScript {
     PROBE_SCRIPT_ERROR = 2,    /* payload: one line, and then the traceback */
     PROBE_SCRIPT_SET = 3,      /* the new value and the name of a metric */
     PROBE_SCRIPT_ADD = 4,      /* an increase and the name of a metric */
+    /* The first wait of a client's receive() has timed out. */
+    PROBE_SCRIPT_UNANSWERED = 5,
 } ProbeScript;
 
 /* Within one incarnation, a view of a member changes only in this order. */

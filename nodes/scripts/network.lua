@@ -150,10 +150,23 @@ function send(to, message, channel)
   end
 end
 
+-- A client that only ever waits in vain was not served.
+local first_wait = core.self > last_node
+
+local function after_first_wait(message, ...)
+  if message == nil then
+    core.probe("script", "", 0, core.UNANSWERED)
+  end
+  return message, ...
+end
+
 function receive(limit, channel)
   local inbox = inbox_of(key_of(channel))
   local oldest = inbox[inbox.first]
-  if not oldest then
+  if not oldest and first_wait then
+    first_wait = false
+    return after_first_wait(core.wait_in(inbox.waiting, limit))
+  elseif not oldest then
     return core.wait_in(inbox.waiting, limit)
   end
   inbox[inbox.first] = nil

@@ -118,6 +118,19 @@ enum {
     MAILBOX_PROBE_STARVE,
 };
 
+/* What a process has asked for in vain, and the text of the probe. */
+typedef enum MailboxRefusal {
+    MAILBOX_REFUSAL_GAP,        /* a request that Linux would have allowed */
+    MAILBOX_REFUSAL_OPTIONAL,   /* a request that programs can do without */
+    MAILBOX_REFUSAL_FILE,       /* the path of a missing file */
+    MAILBOX_REFUSAL_PERMISSION, /* a request that only root may make */
+    MAILBOX_REFUSAL_CONNECTION, /* an address, and where its host listens */
+    MAILBOX_REFUSAL_HOST,   /* a name or an address, and why it leads nowhere */
+    MAILBOX_REFUSAL_ENGINE, /* the path of Docker's socket */
+    MAILBOX_REFUSAL_OUTSIDE, /* a name or an address outside of the run */
+    MAILBOX_REFUSAL_KINDS,
+} MailboxRefusal;
+
 /* The values of those probes by name. */
 typedef union __attribute__((may_alias)) MailboxFields {
     struct {

@@ -42,12 +42,11 @@ typedef struct Mutant {
 } Mutant;
 
 static MutantCounts *counts; /* shared with children; NULL: nobody counts */
-static bool surveys;
 static uint64_t effect_count;
 static GMutex counts_lock;
 
 const MutantCounts *
-mutant_count(bool survey)
+mutant_survey(void)
 {
     g_assert(counts == NULL);
     counts = mmap(NULL, sizeof *counts, PROT_READ | PROT_WRITE,
@@ -55,7 +54,6 @@ mutant_count(bool survey)
     if (counts == MAP_FAILED) {
         g_error("no memory to count mutations: %s", g_strerror(errno));
     }
-    surveys = survey;
     return counts;
 }
 
@@ -70,8 +68,8 @@ add_count(const char *name, unsigned times)
 {
     unsigned i = 0;
 
-    __atomic_add_fetch(&effect_count, surveys ? 0 : times, __ATOMIC_RELAXED);
     if (counts == NULL) {
+        __atomic_add_fetch(&effect_count, times, __ATOMIC_RELAXED);
         return;
     }
     g_mutex_lock(&counts_lock);
@@ -480,7 +478,7 @@ mutant_wrap(Carrier *inner, const Scenario *scenario)
     const ScenarioGroup *group = scenario_node_group(scenario, inner->node);
     Mutant *self;
 
-    if (group == NULL || (scenario->mutation == NULL && !surveys)) {
+    if (group == NULL || (scenario->mutation == NULL && counts == NULL)) {
         return inner;
     }
     self = g_new(Mutant, 1);

@@ -21,11 +21,9 @@ typedef struct MutantCounts {
     } rows[MUTANT_COUNTS_MAX];
 } MutantCounts;
 
-/* Counts for the later runs of this process and its children. A run with a
- * mutation has one row. With @survey, a run without one stays as it is, and has
- * a row for each mutation that applies. Call it at most once. The result is
- * never freed. */
-const MutantCounts *mutant_count(bool survey);
+/* Makes the later runs of this process and its children count each mutation
+ * that would apply. Call it at most once. The result is never freed. */
+const MutantCounts *mutant_survey(void);
 /* Returns how often a mutation has taken effect in this process. */
 uint64_t mutant_times(void);
 

@@ -345,6 +345,32 @@ checks_doubt(Checks *checks, const char *why)
     }
 }
 
+void
+checks_lack(Checks *checks, EvidenceNeed need, const char *key,
+            const char *format, ...)
+{
+    g_autofree char *why = NULL;
+    va_list arguments;
+
+    /* Each seed of a swarm leaves out other parts. */
+    if (checks->scenario != NULL && checks->scenario->swarm_asked &&
+        strchr(key, '.') != NULL) {
+        need = EVIDENCE_SWARM;
+    }
+    if (!evidence_is_waived(checks->expect, key)) {
+        va_start(arguments, format);
+        why = g_strdup_vprintf(format, arguments);
+        va_end(arguments);
+        evidence_add(&checks->evidence, need, key, why);
+    }
+}
+
+const Evidence *
+checks_evidence(const Checks *checks)
+{
+    return &checks->evidence;
+}
+
 const char *
 checks_unknown(const Checks *checks)
 {

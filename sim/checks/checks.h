@@ -13,6 +13,7 @@
 #include "sim/metrics/charts/charts.h"
 #include "sim/metrics/cluster_view.h"
 #include "sim/checks/criterion.h"
+#include "sim/checks/evidence.h"
 #include "sim/checks/properties.h"
 #include "sim/metrics/metrics.h"
 #include "sim/engine/record.h"
@@ -157,6 +158,8 @@ const char *checks_idle(const Checks *checks);
 const char *checks_unknown(const Checks *checks);
 /* Returns the first 31 different ones, and then NULL. Borrowed. */
 const char *const *checks_doubts(const Checks *checks);
+/* Returns what checks_lack() was told. Borrowed. */
+const Evidence *checks_evidence(const Checks *checks);
 /* Returns the nodes after the last record. Borrowed. */
 const ClusterView *checks_cluster(const Checks *checks);
 /* Returns false if a protocol knows that the entries that node @id has or
@@ -259,6 +262,10 @@ void checks_tell_headline(const Checks *checks, SimTime at, const char *text);
 void checks_situate(Checks *checks, uint32_t situations);
 /* Makes the verdict unknown, unless the run is violated. @why is copied. */
 void checks_doubt(Checks *checks, const char *why);
+/* Says that the scenario's @key had no effect, unless expect.may_idle allows
+ * that. The text tells what was missing, and the likely cure. */
+void checks_lack(Checks *checks, EvidenceNeed need, const char *key,
+                 const char *format, ...) G_GNUC_PRINTF(4, 5);
 /* Reports a violation. @check is static. */
 COLD void checks_violate(Checks *checks, const char *check, NodeId node,
                          const char *format, ...) G_GNUC_PRINTF(4, 5);

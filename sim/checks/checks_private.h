@@ -32,9 +32,10 @@ struct Checks {
     uint64_t record;
     uint64_t witnessed; /* see checks_witness() */
     uint64_t facts_read, facts_discounted;
-    GSList *omitted;   /* sorted texts "TOPIC\nITEM" */
-    char *idle;        /* or NULL */
-    char *doubts[32];  /* the first different ones, and then NULL */
+    GSList *omitted;  /* sorted texts "TOPIC\nITEM" */
+    char *idle;       /* or NULL */
+    char *doubts[32]; /* the first different ones, and then NULL */
+    Evidence evidence;
     const Record *now; /* valid while the families read it */
     ClusterView cluster;
     Startup startup;

@@ -14,6 +14,7 @@ libsim_a_SOURCES += %D%/criteria_data.c %D%/criteria_data.h
 libsim_a_SOURCES += %D%/criteria_private.h
 libsim_a_SOURCES += %D%/criteria_result.c %D%/criteria_setup.c
 libsim_a_SOURCES += %D%/criterion.c %D%/criterion.h
+libsim_a_SOURCES += %D%/evidence.c %D%/evidence.h
 libsim_a_SOURCES += %D%/failure_text.c %D%/failure_text.h
 libsim_a_SOURCES += %D%/properties.c %D%/properties.h
 

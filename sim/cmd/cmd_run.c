@@ -3,8 +3,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "sim/carriers/mutant.h"
-#include "sim/cmd/client_warning.h"
+#include "sim/cmd/key_warning.h"
 #include "sim/cmd/command.h"
 #include "sim/cmd/output_file.h"
 #include "sim/cmd/summary.h"
@@ -55,7 +54,6 @@ cmd_run(int argc, char **argv)
          "report what happens while it runs, with virtual and real time", NULL},
         {NULL, 0, 0, 0, NULL, NULL, NULL}};
     g_autofree char *path = NULL;
-    const MutantCounts *mutations = mutant_count(false);
     int status;
 
     if (!command_parse(&argc, &argv, "SCENARIO",
@@ -69,6 +67,8 @@ cmd_run(int argc, char **argv)
     }
     options.verbose = verbose;
     options.alone = true;
+    options.evidence = (RunEvidence){
+        .wanted = true, .alone = true, .skips_random = options.plan != NULL};
     options.explains = given.json || !given.quiet;
     path = catalogue_find(operands[0]);
     if (!command_can_guide(&given, &options, path) ||
@@ -87,9 +87,8 @@ cmd_run(int argc, char **argv)
         return status;
     }
     if (!given.quiet) {
-        command_warn_mutation("run", mutations);
         command_tell_kept("run", &result);
-        client_warning_print("run", &options, options.sets, "", &result);
+        key_warning_print("run", &options, options.sets, "", &result);
         if (!options.no_folder) {
             (void)command_warn_files("run", &options, options.sets);
         }

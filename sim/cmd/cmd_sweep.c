@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "sim/cmd/client_warning.h"
+#include "sim/cmd/key_warning.h"
 #include "sim/cmd/output_file.h"
 #include "sim/scenario/catalogue.h"
 #include "sim/scenario/scenario_source.h"
@@ -125,6 +125,8 @@ cmd_sweep_run(SweepGiven *given, const char *scenario, SweepOptions options)
                    : sweep_vary(given->vary, against != NULL, &error);
     if (variants != NULL) {
         run.scenario = path;
+        run.evidence = (RunEvidence){.wanted = options.test == NULL,
+                                     .skips_random = run.plan != NULL};
         options.run = &run;
         options.variants = (const SweepVariant *)(gconstpointer)variants->data;
         options.variant_count = variants->len;
@@ -352,8 +354,8 @@ warn_about_variants(const SweepOptions *options)
     for (unsigned i = 0; i < options->variant_count; i++) {
         g_auto(GStrv) sets = sweep_job_sets(options, i + 1);
 
-        client_warning_print(verb, options->run, sets,
-                             options->variants[i].name, NULL);
+        key_warning_print(verb, options->run, sets, options->variants[i].name,
+                          NULL);
         files = files || command_warn_files(verb, options->run, sets);
     }
 }
@@ -362,7 +364,6 @@ static int
 sweep(const SweepGiven *given, const SweepOptions *judged)
 {
     SweepOptions options = *judged;
-    const MutantCounts *mutations = mutant_count(false);
     SweepProgressView view;
     SweepOutcome outcome;
     g_autoptr(GError) error = NULL;
@@ -391,9 +392,6 @@ sweep(const SweepGiven *given, const SweepOptions *judged)
                          outcome.kept_other ? "is of another scenario"
                                             : "also held other files",
                          outcome.kept);
-    }
-    if (status == 0 && outcome.done > 0 && !given->shared.quiet) {
-        command_warn_mutation(verb, mutations);
     }
     if (status == 0 && !given->shared.quiet && !given->shared.no_out) {
         output_file_warn_build(verb, options.out, given->shared.out != NULL);

@@ -613,19 +613,6 @@ command_tell_kept(const char *verb, const RunResult *result)
     }
 }
 
-void
-command_warn_mutation(const char *verb, const MutantCounts *counts)
-{
-    for (unsigned i = 0; i < counts->count; i++) {
-        if (counts->rows[i].times == 0) {
-            command_complain(verb,
-                             "warning: the mutation %s never took effect; "
-                             "`seedbed mutate` lists those that do",
-                             counts->rows[i].name);
-        }
-    }
-}
-
 /* In a swarm, other seeds may have other faults. */
 bool
 command_has_faults_to_aim(const char *path, char **sets, uint64_t seed)

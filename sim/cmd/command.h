@@ -7,7 +7,6 @@
 
 #include <glib.h>
 
-#include "sim/carriers/mutant.h"
 #include "sim/run/run.h"
 
 struct Table;
@@ -82,8 +81,6 @@ bool command_has_faults_to_aim(const char *path, char **sets, uint64_t seed);
 /* Returns false after one line if --guided was given without faults to aim. */
 bool command_can_guide(const CommandOptions *options, const RunOptions *run,
                        const char *path);
-/* Warns about each mutation that took effect in no run. */
-void command_warn_mutation(const char *verb, const MutantCounts *counts);
 G_DEFINE_AUTO_CLEANUP_CLEAR_FUNC(CommandOptions, command_options_clear)
 
 /* Entries for the options of most verbs. @flag points to a gboolean. */

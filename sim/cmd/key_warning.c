@@ -6,11 +6,21 @@
 #include <string.h>
 
 #include "sim/cmd/command.h"
-#include "sim/engine/resolve.h"
+#include "sim/engine/ways.h"
+#include "sim/run/run_evidence.h"
 #include "sim/scenario/scenario_read.h"
+#include "sim/scenario/scenario_source.h"
 #include "sim/scenario/scenario_value.h"
 
 #define IDLE "has no effect, because "
+
+typedef struct KeyWarning {
+    const char *verb, *variant;
+    const Scenario *scenario;
+    Ways *ways;
+    const RunResult *result; /* or NULL */
+    bool has_plan;           /* --plan replaces the faults of the scenario */
+} KeyWarning;
 
 static void
 warn(const KeyWarning *self, const char *key, const char *what)
@@ -76,34 +86,6 @@ warn_if_set(const KeyWarning *self, const char *prefix, const char *what)
     }
 }
 
-/* Returns the netem words that any link may get. Returns all words if they
- * depend on the seed or on a plan. */
-static uint32_t
-possible_words(const KeyWarning *self)
-{
-    const Scenario *scenario = self->scenario;
-    unsigned timed = scenario->timed->count;
-    uint32_t words = scenario->links.words;
-
-    if (self->has_plan || scenario->swarm_asked ||
-        find(scenario, "network.links.choose") != NULL) {
-        return UINT32_MAX;
-    }
-    for (unsigned i = 0; i < scenario->rule_count; i++) {
-        words |= scenario->rules[i].netem.words;
-    }
-    for (unsigned i = 0; i < timed + scenario->rate_count; i++) {
-        const char *text = i < timed ? scenario->timed->faults[i].netem
-                                     : scenario->rates[i - timed].netem;
-        NetemConfig netem;
-
-        if (text != NULL && netem_parse(text, scenario->files, &netem, NULL)) {
-            words |= netem.words;
-        }
-    }
-    return words;
-}
-
 /* Returns true if a finished run has counted nothing in @metric, and no other
  * seed is likely to. */
 static bool
@@ -130,25 +112,12 @@ static void
 check_netem(const KeyWarning *self, const char *key, const NetemConfig *netem,
             uint32_t words)
 {
-    if ((netem->words & (NETEM_LIMIT | NETEM_LIMIT_BYTES)) &&
-        !(words & NETEM_RATE)) {
-        warn(self, key, "has a limit without effect; a queue needs `rate`");
-    }
-    if (netem->reorder > 0 && !(words & (NETEM_DELAY | NETEM_RATE))) {
-        warn(self, key, "has `reorder` without effect; add `delay` or `rate`");
-    }
     if (netem->mtu > 0 && !netem->mtu_drop && !(words & NETEM_LOSS) &&
         (!(words & (NETEM_DELAY | NETEM_RATE)) ||
          never(self, METRIC(streams_opened)))) {
         warn(self, key,
              "has `mtu`, which only sets the size of TCP's segments unless you "
              "add `drop` or `loss`");
-    }
-    if (netem->delay > 0 && netem->jitter == 0 && !netem->delay_added &&
-        (netem->distribution->values != NULL || netem->delay_correlation > 0)) {
-        warn(self, key,
-             "has a distribution or correlation without effect; add a jitter, "
-             "as in `delay 10ms 2ms`");
     }
 }
 
@@ -157,7 +126,7 @@ check_links(const KeyWarning *self)
 {
     const Scenario *scenario = self->scenario;
     const NetemConfig *links = &scenario->links;
-    uint32_t words = possible_words(self);
+    uint32_t words = run_evidence_link_words(self->scenario, self->has_plan);
 
     check_netem(self, "network.links", links, words);
     if (links->delay > 0 && links->delay + links->jitter < scenario->floor &&
@@ -169,13 +138,6 @@ check_links(const KeyWarning *self)
         g_autofree char *key = g_strdup_printf("network.rules.%u", i);
 
         check_netem(self, key, &scenario->rules[i].netem, words);
-        if (!ways_rule_selects(self->ways, i)) {
-            warn(self, key, IDLE "no direct link leads from `from` to `to`");
-        } else if (resolve_needs_leader(&scenario->rules[i]) &&
-                   scenario->cluster_count > 1 &&
-                   never(self, METRIC(first_leader_ns))) {
-            warn(self, key, "depends on the leader, but no node became one");
-        }
     }
     if (!(words & NETEM_CORRUPT)) {
         warn_if_set(self, "network.checksums", IDLE "no link has `corrupt`");
@@ -214,12 +176,9 @@ static void
 check_hosts(const KeyWarning *self)
 {
     const Scenario *scenario = self->scenario;
-    bool regions = false, zones = false;
     bool may_wait = may_have_faults(self);
 
     for (unsigned i = 0; i < scenario->group_count; i++) {
-        regions |= scenario->groups[i].regions != NULL;
-        zones |= scenario->groups[i].zones != NULL;
         may_wait |= scenario->groups[i].service_time > 0;
         check_list(self, &scenario->groups[i], "regions");
         check_list(self, &scenario->groups[i], "zones");
@@ -232,14 +191,6 @@ check_hosts(const KeyWarning *self)
         const ClientGroup *group = &scenario->clients[i];
         g_autofree char *key = g_strdup_printf("clients.%u", i);
 
-        if (group->region != NULL && !regions) {
-            warn(self, key,
-                 "has a region, but no distance to the nodes; set "
-                 "nodes.regions");
-        }
-        if (group->zone != NULL && !zones) {
-            warn(self, key, "has a zone, but no node has one; set nodes.zones");
-        }
         for (unsigned k = 0; k < MIN(group->on_count, group->count); k++) {
             const ScenarioGroup *node =
                 scenario_node_group(scenario, group->on_first + k);
@@ -260,7 +211,7 @@ check_hosts(const KeyWarning *self)
 static void
 check_work(const KeyWarning *self)
 {
-    uint32_t words = possible_words(self);
+    uint32_t words = run_evidence_link_words(self->scenario, self->has_plan);
     bool streams = !never(self, METRIC(streams_opened));
 
     if (!streams) {
@@ -295,75 +246,41 @@ check_work(const KeyWarning *self)
     }
 }
 
-/* Returns why a fault of @kind cannot hit some of @nodes, or NULL. */
-static const char *
-why_missed(const Scenario *scenario, FaultKind kind, const char *nodes,
-           const char *peers)
-{
-    bool all_linux = true, may_lead = false, leader;
-    Selector selector;
-
-    if (resolve_names_client(nodes, scenario, 0)) {
-        if (scenario->client_group_count == 0) {
-            return "the scenario has no clients";
-        }
-        if (!fault_kind_is(kind, FAULT_HITS_CLIENTS) &&
-            kind != FAULT_CLOCK_STEP && kind != FAULT_CLOCK_DRIFT) {
-            return "it hits only nodes, not clients";
-        }
-    } else if (fault_kind_is(kind, FAULT_PEERS) && peers == NULL &&
-               scenario->node_count == 1 && !scenario->cut_clients) {
-        return "there is no other node; add `to: clients`";
-    }
-    for (unsigned i = 0; i < scenario->group_count; i++) {
-        const ScenarioCommand *command = &scenario->groups[i].command;
-
-        all_linux &= command->text != NULL;
-        may_lead |=
-            command->text == NULL || command->log[SCENARIO_LOG_LEADER] != NULL;
-    }
-    leader = selector_parse(nodes, scenario, &selector, NULL) &&
-             selector_has(&selector, SELECTOR_LEADER);
-    selector_clear(&selector);
-    return leader && !may_lead ? "no leader is known; set nodes.log.leader"
-           : kind == FAULT_MEMORY && all_linux
-               ? "it has no effect on Linux programs"
-               : NULL;
-}
-
-/* The packages of faults.nemesis adapt themselves to the scenario. */
-static void
-check_faults(const KeyWarning *self)
-{
-    const Scenario *scenario = self->scenario;
-    unsigned timed = scenario->timed->count;
-
-    for (unsigned i = 0; !self->has_plan && i < timed + scenario->rate_count;
-         i++) {
-        const Fault *line = i < timed ? &scenario->timed->faults[i] : NULL;
-        const FaultRate *rate = line ? NULL : &scenario->rates[i - timed];
-        FaultKind kind = line ? line->kind : rate->kind;
-        const char *nodes = line ? line->nodes : rate->nodes;
-        const char *why = (line ? !line->groups && !line->by : !rate->package)
-                              ? why_missed(scenario, kind, nodes ?: "all",
-                                           line ? line->peers : rate->peers)
-                              : NULL;
-
-        if (why != NULL) {
-            g_autofree char *what =
-                g_strdup_printf("has a fault %s that cannot hit %s: %s",
-                                fault_kind_name(kind), nodes ?: "a node", why);
-
-            warn(self, line ? "faults.timed" : "faults.random", what);
-        }
-    }
-}
-
 void
-key_warning_print(const KeyWarning *about)
+key_warning_print(const char *verb, const RunOptions *options, char **sets,
+                  const char *variant, const RunResult *result)
 {
-    check_faults(about);
-    check_links(about);
-    check_hosts(about);
-    check_work(about);
+    static bool warned;
+    Scenario *scenario = scenario_load(
+        options->scenario, (const char *const *)sets,
+        sets != NULL ? g_strv_length(sets) : 0, options->seed, NULL);
+    const char *stale =
+        scenario != NULL && !warned ? scenario_source_stale() : NULL;
+    KeyWarning self = {verb, variant, scenario,
+                       NULL, result,  options->plan != NULL};
+    unsigned hosts;
+
+    if (scenario == NULL) {
+        return; /* the run reports it */
+    }
+    hosts = scenario->node_count;
+    for (unsigned i = 0; i < scenario->client_group_count; i++) {
+        hosts += scenario->clients[i].count;
+    }
+    self.ways = ways_new(scenario, options->seed, hosts);
+    check_links(&self);
+    check_hosts(&self);
+    check_work(&self);
+    if (hosts == scenario->node_count && !warned &&
+        scenario_source_translator != NULL &&
+        scenario_source_translator->warning() != NULL) {
+        command_complain(verb, "%s", scenario_source_translator->warning());
+        warned = true;
+    }
+    if (stale != NULL) {
+        command_complain(verb, "warning: " SCENARIO_SOURCE_OLD ": %s", stale);
+        warned = true;
+    }
+    ways_free(self.ways);
+    scenario_free(scenario);
 }

@@ -13,7 +13,6 @@ seedbed_SOURCES = %D%/main.c
 seedbed_SOURCES += %D%/cmd_ask.c %D%/cmd_bisect.c
 seedbed_SOURCES += %D%/cmd_bugs.c
 seedbed_SOURCES += %D%/check_origin.c %D%/check_origin.h
-seedbed_SOURCES += %D%/client_warning.c %D%/client_warning.h
 seedbed_SOURCES += %D%/key_warning.c %D%/key_warning.h
 seedbed_SOURCES += %D%/cmd_check.c
 seedbed_SOURCES += %D%/cmd_csv.c

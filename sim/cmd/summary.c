@@ -9,7 +9,6 @@
 #include "sim/metrics/lower_bounds.h"
 #include "sim/protocols/protocol_metrics.h"
 #include "sim/report/report.h"
-#include "sim/run/run_expect.h"
 #include "sim/run/run_cost.h"
 #include "sim/run/run_output.h"
 #include "sim/run/signature.h"
@@ -21,6 +20,7 @@
 #define OUTAGE_LATENCIES 10u
 
 static void print_violations(FILE *stream, const RunResult *result);
+static void print_lacks(FILE *stream, const Evidence *evidence);
 static void print_traffic(FILE *stream, const RunResult *result);
 static void print_elections(FILE *stream, const RunResult *result);
 static void print_clients(FILE *stream, const RunResult *result);
@@ -57,17 +57,10 @@ summary_print(FILE *stream, const RunOptions *options, const RunResult *result)
                     options->known->entries[i].reason);
         }
     }
-    if (result->unknown[0] != '\0') {
+    if (result->unknown[0] != '\0' && !result->unproven) {
         fprintf(stream, "  %s\n\n", result->unknown);
     }
-    for (unsigned i = 0; i < result->criterion_count; i++) {
-        const CriterionResult *one = &result->criteria[i];
-
-        if (result->verdict == RUN_PASS && !one->judged &&
-            strcmp(one->check, RUN_EXPECT_PLACE) == 0) {
-            fprintf(stream, "  never struck, so not tested: %s\n\n", one->text);
-        }
-    }
+    print_lacks(stream, &result->evidence);
     for (const char *at = result->explanation, *end;
          (end = strchr(at, '\n')) != NULL; at = end + 1) {
         fprintf(stream, "  - %.*s\n%s", (int)(end - at), at,
@@ -157,6 +150,20 @@ print_violations(FILE *stream, const RunResult *result)
     }
     if (result->violation_count > 0) {
         fputc('\n', stream);
+    }
+}
+
+static void
+print_lacks(FILE *stream, const Evidence *evidence)
+{
+    for (unsigned i = 0; i < evidence->count; i++) {
+        fprintf(stream, "  %s\n", evidence->lacks[i].why);
+    }
+    for (unsigned i = 0; i < evidence->count; i++) {
+        fprintf(stream, "%s%s%s",
+                i == 0 ? "  If that is intended, set expect.may_idle: [" : ", ",
+                evidence->lacks[i].key,
+                i + 1 == evidence->count ? "]\n\n" : "");
     }
 }
 
@@ -285,11 +292,6 @@ print_clients(FILE *stream, const RunResult *result)
                 run_metric(result, METRIC(outage_open_ns)) > 0
                     ? "; the run ends in an outage"
                     : "");
-    }
-    if (result->unserved[0] != '\0') {
-        fprintf(stream,
-                "              client programs that never succeeded: %s\n",
-                result->unserved);
     }
 }
 

@@ -20,6 +20,16 @@ typedef struct WorldCount {
     uint64_t mattered_lines;
 } WorldCount;
 
+/* What has become of a line of the plan. */
+typedef struct WorldLine {
+    const Fault *fault;     /* borrowed */
+    SimTime at;             /* when it was due, in the time of the run */
+    NodeId leader;          /* when its targets were chosen, or 0 */
+    bool begun;             /* that time has come */
+    bool reached;           /* a node has come to its point or function */
+    bool applied, mattered; /* as in WorldCount */
+} WorldLine;
+
 typedef struct World World;
 
 /* @cells[1..host_count], nodes first. All are borrowed. */
@@ -36,10 +46,9 @@ const char *world_error(const World *world);
 /* Returns the first order from a place whose orders have all hit no node, or
  * NULL. Borrowed. After heal-core, orders are not meant to hit. */
 const Fault *world_missed_order(const World *world);
-/* Returns line @index of the plan, or NULL if there is none. Borrowed. Sets
- * *@reached if a node has come to its point or function. */
-const Fault *world_line_reached(const World *world, unsigned index,
-                                bool *reached);
+/* Fills in @line for line @index of the plan. Returns false if there is none.
+ * WorldLine.mattered is up to date only after world_counts(). */
+bool world_line(const World *world, unsigned index, WorldLine *line);
 /* Returns the plan as text, with the orders of this run in place of those that
  * it had. The caller owns it. Returns NULL if neither has any, no fault
  * was aimed, and no stall has begun. */

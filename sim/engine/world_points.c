@@ -52,16 +52,23 @@ world_points_unwatch(World *world, Active *active)
            world_plan_time(world, active->reached_at) < stop;
 }
 
-const Fault *
-world_line_reached(const World *world, unsigned index, bool *reached)
+bool
+world_line(const World *world, unsigned index, WorldLine *line)
 {
     const Active *active;
 
     if (index >= world->plan->count) {
-        return NULL;
+        return false;
     }
     active = &world->actives[index];
-    *reached = active->fault->function != NULL ? active->hit != NULL
-                                               : active->reached_by != 0;
-    return active->fault;
+    *line = (WorldLine){.fault = active->fault,
+                        .at = world_line_at(world, active->fault),
+                        .leader = active->leader,
+                        .begun = active->begun,
+                        .reached = active->fault->function != NULL
+                                       ? active->hit != NULL
+                                       : active->reached_by != 0,
+                        .applied = active->applied,
+                        .mattered = active->mattered};
+    return true;
 }

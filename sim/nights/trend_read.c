@@ -283,11 +283,13 @@ read_doubt(const Reading *reading, char **doubt, GError **error)
     ResultsFault faults[FAULT_KIND_COUNT] = {0};
 
     if (properties == NULL ||
-        !results_faults(reading->results, faults, error)) {
+        !results_faults(reading->results, faults, error) ||
+        !results_lack(reading->results, true, doubt, error)) {
         return false;
     }
-    *doubt = sweep_summary_doubt(own, faults, properties,
-                                 results_tests_unmet(reading->results));
+    *doubt = *doubt
+                 ?: sweep_summary_doubt(own, faults, properties,
+                                        results_tests_unmet(reading->results));
     return true;
 }
 
@@ -392,7 +394,7 @@ read_kinds(const Reading *reading, GError **error)
         g_autofree char *reason = signature_of_message(unknown->message);
         g_autofree char *signature = g_strconcat("unknown: ", reason, NULL);
 
-        if (g_str_has_prefix(unknown->message, RUN_UNPROVEN)) {
+        if (unknown->unproven) {
             continue;
         }
         add_kind(reading, RESULTS_UNKNOWN, signature, unknown->count,

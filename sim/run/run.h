@@ -94,6 +94,14 @@ typedef struct RunStops {
     uint64_t note[7]; /* for the visit */
 } RunStops;
 
+/* Which evidence a pass needs; see evidence.h. Trials with other faults or a
+ * shorter duration need none. */
+typedef struct RunEvidence {
+    bool wanted;
+    bool alone;        /* no sweep judges this run together with others */
+    bool skips_random; /* a plan replaces the scenario's random faults */
+} RunEvidence;
+
 typedef struct RunOptions {
     const char *scenario; /* path */
     char **sets;          /* "key=value", NULL-terminated; may be NULL */
@@ -162,6 +170,7 @@ typedef struct RunOptions {
     /* This repeats a run that passed. Needed for folders of older builds: they
      * have the key expect.linearizable even if the scenario did not set it. */
     bool passed;
+    RunEvidence evidence;
     /* Of several violations, the one with this signature comes first. May be
      * NULL. */
     const char *signature;
@@ -187,7 +196,7 @@ typedef struct RunOptions {
 } RunOptions;
 
 /* Begins the reason of an unknown verdict that a correct system may get, too.
- * It does not keep a sweep from passing. */
+ * A sweep takes it as a lack of evidence. */
 #define RUN_UNPROVEN "recovery is not proven: "
 
 typedef struct RunViolation {
@@ -319,8 +328,8 @@ typedef struct RunResult {
     unsigned explaining_fault; /* the first fault that they name, or 0 */
     RunStall stall;
     CommandRefusal refusals[COMMAND_REFUSALS_SHOWN];
-    /* Client programs that never succeeded while others did, or "". */
-    char unserved[256];
+    Evidence evidence; /* the lacks that count for RunOptions.evidence */
+    bool unproven;     /* `unknown` tells the first of them */
     /* Hashes of scenario.yaml, plan.yaml and the files of node program and
      * companion. 0: there is none. */
     uint64_t scenario_hash, plan_hash, program_hash, companion_hash;

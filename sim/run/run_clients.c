@@ -1,16 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Groups of clients that run the same program count together. */
+/* A group that reports operations is served if one of them succeeds. For other
+ * groups, any answer from another host counts. */
 #include "sim/run/run_clients.h"
 
+#include "nodes/client_loop.h"
+#include "nodes/quantity.h"
 #include "nodes/scripts/modules/script_operation.h"
+#include "sim/carriers/mailbox_words.h"
 #include "sim/engine/client_program.h"
 #include "sim/linearizability/linear_models.h"
 #include "sim/protocols/external/external_companion.h"
 
-enum { ASKED = 1, SUCCEEDED = 2 };
-
 typedef struct Group {
-    uint8_t seen;                            /* ASKED and SUCCEEDED */
+    bool started, served;
+    uint64_t asked, failed; /* operations; the others got no answer */
+    bool waited;            /* for a connection, a name or a datagram */
+    bool connected, answered;
     bool began[CLIENT_OPERATION_MAX + 1];    /* by operation */
     bool modelled[CLIENT_OPERATION_MAX + 1]; /* it has asked for a model */
 } Group;
@@ -18,7 +23,7 @@ typedef struct Group {
 struct RunClients {
     const Scenario *scenario;
     const LinearModel *model;
-    bool any_succeeded;
+    SimTime last_work;
     Group groups[];
 };
 
@@ -33,25 +38,84 @@ run_clients_new(const Scenario *scenario)
     return clients;
 }
 
+/* Returns true if @probe tells of a wait that leaves no trace in the network. */
+static bool
+waits_in_vain(const Effect *probe)
+{
+    uint64_t kind = probe->probe.id == MAILBOX_PROBE_REFUSAL
+                        ? mailbox_fields(probe)->refusal.kind
+                        : MAILBOX_REFUSAL_KINDS;
+
+    return kind == MAILBOX_REFUSAL_HOST || kind == MAILBOX_REFUSAL_OUTSIDE ||
+           kind == MAILBOX_REFUSAL_CONNECTION ||
+           (probe->probe.id == PROBE_SCRIPT &&
+            probe->probe.values[1] == PROBE_SCRIPT_UNANSWERED);
+}
+
+static void
+observe_network(Group *own, const Record *record)
+{
+    const Input *input = record->input;
+
+    own->started = true;
+    own->answered = input->kind == INPUT_MESSAGE;
+    own->connected |= input->kind == INPUT_LINK && input->link.state == LINK_UP;
+    for (unsigned i = 0; i < record->fx->count; i++) {
+        const Effect *effect = &record->fx->items[i];
+
+        own->waited |= effect->kind == EFFECT_OPEN ||
+                       (effect->kind == EFFECT_PROBE && waits_in_vain(effect));
+    }
+}
+
 void
-run_clients_observe(RunClients *clients, NodeId id,
-                    const RecordOperation *operation)
+run_clients_observe(RunClients *clients, const Record *record)
 {
     const Scenario *scenario = clients->scenario;
-    const ClientGroup *group = scenario_client_group(scenario, id);
-    bool ok =
-        operation->ends && client_answered(operation->probe->probe.values[1]);
+    const ClientGroup *group =
+        scenario_client_group(scenario, event_cell(record->event));
+    Group *own = &clients->groups[group - scenario->clients];
 
-    if (group != NULL) {
-        Group *own = &clients->groups[group - scenario->clients];
-
-        if (!operation->ends) {
-            own->began[operation->probe->probe.values[1] &
-                       CLIENT_OPERATION_MAX] = true;
-        }
-        own->seen |= ok ? SUCCEEDED : ASKED;
-        clients->any_succeeded = clients->any_succeeded || ok;
+    g_assert(group != NULL);
+    if (!own->answered && record->input != NULL) {
+        observe_network(own, record);
     }
+    if (record->operation_count > 0 ||
+        (record->input != NULL && record->input->kind == INPUT_MESSAGE) ||
+        (record->fact_count > 0 && record->facts->kind == FACT_SEND &&
+         record->input != NULL && record->input->kind != INPUT_LINK)) {
+        clients->last_work = event_at(record->event);
+    }
+    for (unsigned i = 0; i < record->operation_count; i++) {
+        const uint64_t *values = record->operations[i].probe->probe.values;
+
+        if (!record->operations[i].ends) {
+            own->began[values[1] & CLIENT_OPERATION_MAX] = true;
+            own->asked++;
+        } else if (client_served(values)) {
+            own->served = true;
+        } else {
+            own->failed += values[1] != CLIENT_INFO;
+        }
+    }
+}
+
+bool
+run_clients_print_history(const RunClients *clients)
+{
+    bool found = false;
+
+    for (unsigned i = 0; i < clients->scenario->client_group_count; i++) {
+        found |= clients->scenario->clients[i].command.text != NULL &&
+                 clients->groups[i].asked > 0;
+    }
+    return found;
+}
+
+SimTime
+run_clients_last_work(const RunClients *clients)
+{
+    return clients->last_work;
 }
 
 const LinearModel *
@@ -130,26 +194,97 @@ run_clients_modelled(const RunClients *clients, NodeId id,
                            CLIENT_OPERATION_MAX);
 }
 
-static void
-name_unserved(RunClients *clients, char *names, size_t size)
+/* Returns true if the clients of @group, from @first on, try another node
+ * before an answer can arrive. */
+static bool
+is_impatient(const Scenario *scenario, const Ways *ways,
+             const ClientGroup *group, NodeId first)
 {
-    const ClientGroup *groups = clients->scenario->clients;
-    unsigned count = clients->scenario->client_group_count;
+    SimTime retry = CLIENT_LOOP_RETRY, longest = 0;
 
-    names[0] = '\0';
-    for (unsigned i = 0; clients->any_succeeded && i < count; i++) {
-        unsigned seen = 0;
+    for (char **line = group->config.lines; line && *line != NULL; line++) {
+        if (g_str_has_prefix(*line, "retry=")) {
+            (void)quantity_duration(*line + strlen("retry="), &retry, NULL);
+        }
+    }
+    for (NodeId node = 1; node <= scenario->cluster_count; node++) {
+        const NetemConfig *there = ways_between(ways, first, node);
+        const NetemConfig *back = ways_between(ways, node, first);
 
-        for (unsigned other = i; other < count; other++) {
-            if (g_strcmp0(groups[i].program, groups[other].program) == 0) {
-                seen |= clients->groups[other].seen;
-                clients->groups[other].seen = 0; /* name each program once */
-            }
+        if (there != NULL && back != NULL) {
+            longest = MAX(longest, there->distance + there->delay +
+                                       back->distance + back->delay);
         }
-        if (seen == ASKED) {
-            g_strlcat(names, names[0] != '\0' ? ", " : "", size);
-            g_strlcat(names, groups[i].program, size);
+    }
+    /* A new connection takes a round trip, too. */
+    return !client_program_of(group)->own_loop &&
+           2 * longest >= MIN(retry, group->timeout / 2);
+}
+
+/* Returns NULL if @group was served, or has made no request and need not. */
+static const char *
+why_unserved(const ClientGroup *group, const Group *own, SimTime end,
+             bool impatient)
+{
+    bool scripted = group->script.text != NULL || group->command.text != NULL;
+
+    if (own->asked > 0) {
+        return own->served ? NULL
+               : own->failed > 0 && !impatient
+                   ? "its operations failed or were refused; check its "
+                     "addresses, requests and `config`"
+               : scripted
+                   ? "its operations ended in errors or time-outs; check its "
+                     "addresses and time-outs, and the errors that it catches"
+               : impatient
+                   ? "it tries another node before an answer can arrive; set "
+                     "its config.retry to several round trips, and its "
+                     "`timeout` to twice that"
+                   : "no operation got an answer; raise its `timeout`, and "
+                     "check that its `program` fits nodes.program";
+    }
+    return group->start >= end ? "the run ends before its `start`; lower that, "
+                                 "or raise duration"
+           : !own->started     ? "it never began; check its `start` and `after`"
+           : !scripted && group->stop <= group->start
+               ? "its `stop` is not after its `start`"
+           : own->answered || !own->waited ? NULL
+           : own->connected
+               ? "no host answered its requests; check their protocol and "
+                 "time-outs"
+               : "no host answered it; check its host names, ports and "
+                 "messages, and let it wait until the nodes are ready";
+}
+
+void
+run_clients_find_unserved(const RunClients *clients, Checks *checks,
+                          const Ways *ways)
+{
+    const Scenario *scenario = clients->scenario;
+    NodeId first = scenario->node_count + 1;
+    unsigned unserved = 0;
+
+    for (unsigned i = 0; i < scenario->client_group_count; i++) {
+        const ClientGroup *group = &scenario->clients[i];
+        const Group *own = &clients->groups[i];
+        const char *why = why_unserved(
+            group, own, checks_now(checks),
+            !own->served && is_impatient(scenario, ways, group, first));
+        char key[32];
+
+        if (why != NULL) {
+            g_snprintf(key, sizeof key, "clients.%u", i);
+            checks_lack(checks, EVIDENCE_MOST, key,
+                        "%s (%s) was never served: %s", key,
+                        group->name ?: group->program, why);
         }
+        unserved += why != NULL;
+        first += group->count;
+    }
+    if (scenario->swarm_asked && unserved > 0 &&
+        unserved == scenario->client_group_count) {
+        checks_lack(checks, EVIDENCE_MOST, "clients",
+                    "no client was served; try the scenario without faults");
     }
 }
 
@@ -177,7 +312,6 @@ run_clients_finish(RunClients *clients, RunResult *result)
     const LinearModel *model = clients->model;
     char *names = result->unmodelled;
 
-    name_unserved(clients, result->unserved, sizeof(result->unserved));
     if (model != NULL && !external_companion_judges(model)) {
         g_strlcpy(result->model, model->name, sizeof(result->model));
     }

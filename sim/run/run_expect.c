@@ -6,18 +6,14 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "nodes/bugs.h"
-#include "nodes/host/programs.h"
 #include "nodes/quantity.h"
 #include "sim/checks/checks_liveness.h"
+#include "sim/run/run_evidence.h"
 #include "sim/scenario/plan_point.h"
 #include "sim/scenario/scenario_command.h"
-#include "sim/scenario/scenario_waits.h"
-#include "sim/scenario/selector.h"
 #include "sim/util/mask.h"
 
 static bool seeds_differ(const RunExpect *run);
-static bool may_miss(const Fault *fault);
 static void judge_criteria(const RunExpect *run, RunResult *result);
 static void add_answers(const RunExpect *run, CriterionResult *row);
 static void add_catch_up(const RunExpect *run, RunResult *result);
@@ -97,26 +93,9 @@ seeds_differ(const RunExpect *run)
     bool differ = scenario->rate_count > 0 || scenario->swarm_asked;
 
     for (unsigned i = 0; !differ && i < scenario->timed->count; i++) {
-        differ = may_miss(&scenario->timed->faults[i]);
+        differ = run_evidence_may_miss(&scenario->timed->faults[i]);
     }
     return differ;
-}
-
-/* Returns true if both sides of a fault may be the same nodes for some seeds.
- * Then it hits no node. */
-static bool
-may_miss(const Fault *fault)
-{
-    Selector peers = {0};
-    bool drawn = fault->peers != NULL &&
-                 selector_parse(fault->peers, NULL, &peers, NULL) &&
-                 (selector_has(&peers, SELECTOR_ONE) ||
-                  selector_has(&peers, SELECTOR_RANDOM) ||
-                  selector_has(&peers, SELECTOR_MINORITY) ||
-                  selector_has(&peers, SELECTOR_MAJORITY));
-
-    selector_clear(&peers);
-    return drawn;
 }
 
 /* Returns true if a correct program may miss @row under more faults than usual.
@@ -140,11 +119,11 @@ judge_criteria(const RunExpect *run, RunResult *result)
 {
     for (unsigned i = 0; i < result->criterion_count; i++) {
         CriterionResult *one = &result->criteria[i];
-        /* Older scenarios without faults may limit these waits. */
-        bool excused = run->scenario->timed->count == 0 &&
-                       (g_str_has_prefix(one->text, "failover") ||
-                        g_str_has_prefix(one->text, "no-leader") ||
-                        g_str_has_prefix(one->text, METRIC(recovery_ns)));
+        /* Another variant of a sweep may have the fault for these waits. */
+        bool waits = run->scenario->timed->count == 0 &&
+                     (g_str_has_prefix(one->text, "failover") ||
+                      g_str_has_prefix(one->text, "no-leader") ||
+                      g_str_has_prefix(one->text, METRIC(recovery_ns)));
 
         if (run->scenario->guided && needs_usual_faults(one)) {
             lack(one, false,
@@ -152,10 +131,7 @@ judge_criteria(const RunExpect *run, RunResult *result)
             one->holds = true;
             continue;
         }
-        one->no_data |= !one->judged && !seeds_differ(run) && !excused;
-        if (!one->judged && !one->no_data && !seeds_differ(run)) {
-            g_strlcat(one->lacks, RUN_EXPECT_EXCUSED, sizeof(one->lacks));
-        }
+        one->no_data |= !one->judged && !seeds_differ(run) && !waits;
         if (!one->holds) {
             RunViolation *kept = run_expect_violate(result, one->check,
                                                     run->now, "%s", one->said);
@@ -343,16 +319,18 @@ place_text(const Fault *fault)
 static void
 add_places(const RunExpect *run, RunResult *result)
 {
-    const Fault *fault;
     CriterionResult *rest = NULL;
-    bool reached;
+    WorldLine line;
 
-    for (unsigned i = 0; (fault = world_line_reached(run->world, i, &reached));
-         i++) {
-        g_autofree char *text = place_text(fault);
+    for (unsigned i = 0; world_line(run->world, i, &line); i++) {
+        g_autofree char *text = place_text(line.fault);
+        g_autofree char *key =
+            text ? run_evidence_fault_key(run->scenario, line.fault) : NULL;
         CriterionResult *row = result->criteria;
+        bool reached = line.reached;
 
-        if (text == NULL) {
+        if (text == NULL ||
+            (key != NULL && evidence_is_waived(&run->scenario->expect, key))) {
             continue;
         }
         while (row < result->criteria + result->criterion_count &&
@@ -443,61 +421,4 @@ run_expect_violate(RunResult *result, const char *check, SimTime at,
     va_end(arguments);
     mask_copy(violation->message, message, sizeof(violation->message));
     return violation;
-}
-
-void
-run_expect_idle_faults(Checks *checks, const Scenario *scenario)
-{
-    for (unsigned i = 0; i < scenario->rate_count; i++) {
-        const FaultRate *rate = &scenario->rates[i];
-
-        if (scenario->node_count == 1 &&
-            g_strcmp0(rate->peers, "clients") != 0 &&
-            (g_strcmp0(rate->package, "partition") == 0 ||
-             g_strcmp0(rate->package, "packet") == 0)) {
-            checks_tell_idle(checks,
-                             "the packages partition and packet need several "
-                             "nodes; use faults with `to: clients`");
-            return;
-        }
-    }
-}
-
-void
-run_expect_idle_bugs(Checks *checks, const Scenario *scenario)
-{
-    for (int i = 0; i < BUG_COUNT; i++) {
-        bool idle = bugs_on[i];
-
-        for (unsigned k = 0; idle && k < scenario->group_count; k++) {
-            idle = !programs_may_run(scenario->groups[k].program,
-                                     bugs_row(i)->protocol);
-        }
-        if (idle) {
-            g_autofree char *text = g_strdup_printf(
-                "--bug %s has no effect: the program %s does not run %s",
-                bugs_row(i)->name, scenario->groups->program,
-                bugs_row(i)->protocol);
-
-            checks_tell_idle(checks, text);
-        }
-    }
-}
-
-void
-run_expect_idle_end(Checks *checks, const Scenario *scenario,
-                    const RunResult *result)
-{
-    char **line = scenario_waits_end_criteria(scenario).lines;
-
-    for (Criterion one; line != NULL && *line != NULL; line++) {
-        if (!criterion_parse(*line, &one, NULL) &&
-            criterion_parse_any(*line, &one, NULL) &&
-            run_metric(result, one.metric) == 0) {
-            g_autofree char *text = g_strdup_printf(
-                "end_when names %s, which no script has recorded", one.metric);
-
-            checks_tell_idle(checks, text);
-        }
-    }
 }

@@ -43,9 +43,6 @@ typedef struct RunExpect {
 /* Begins the text of a criterion about one point or function. */
 #define RUN_EXPECT_FAULT_AT "a fault at "
 
-/* Ends the reason of a criterion that may stay without a measurement. */
-#define RUN_EXPECT_EXCUSED ", and no fault is planned"
-
 /* Adds violations to @result, and notes what was not judged. @result must
  * already have the violations found during the run, the metrics and the
  * criteria. */
@@ -57,14 +54,6 @@ RunViolation *run_expect_violate(RunResult *result, const char *check,
                                  SimTime at, const char *format, ...)
     G_GNUC_PRINTF(4, 5);
 
-/* Tells @checks if a package of faults.nemesis can hit no link. */
-void run_expect_idle_faults(Checks *checks, const Scenario *scenario);
-/* Tells @checks which planted bugs are on although @program lacks their
- * protocol. */
-void run_expect_idle_bugs(Checks *checks, const Scenario *scenario);
-/* Tells @checks of each name in end_when that no script has recorded. */
-void run_expect_idle_end(Checks *checks, const Scenario *scenario,
-                         const RunResult *result);
 /* Returns true if the model of the history has found @violation. */
 bool run_expect_is_of_history(const RunViolation *violation);
 

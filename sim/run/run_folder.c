@@ -530,6 +530,8 @@ run_folder_options(const RunFolder *folder, RunOptions *options)
     options->explore = folder->explore;
     options->keep_going = folder->keep_going;
     options->passed = folder->verdict == RUN_PASS;
+    options->evidence.wanted = options->evidence.alone =
+        folder->verdict == RUN_UNKNOWN;
     options->bugs = folder->bugs;
     options->known = folder->known;
     options->signature = folder->signature;

@@ -29,7 +29,8 @@ struct RunHistory {
     History *history; /* NULL: no file */
     Linear *linear;   /* NULL: not judged */
     uint64_t lines, judged_ok;
-    GArray *operations; /* Operation, by process */
+    bool looks, changes; /* judged operations may have seen and set values */
+    GArray *operations;  /* Operation, by process */
     /* A value in JSON: its text, what it consists of, and room for that. */
     GString *text;
     GArray *items; /* HistoryValue */
@@ -143,6 +144,13 @@ has_begun(const RunHistory *history, uint64_t process, GError **error)
     return false;
 }
 
+static bool
+is_called(const HistoryEvent *event, const char *name)
+{
+    return event->function.size == strlen(name) &&
+           memcmp(event->function.data, name, strlen(name)) == 0;
+}
+
 /* Passes an event to the file and the judge. The judge gets an outcome only if
  * it accepted the beginning. */
 static bool
@@ -163,6 +171,14 @@ show(RunHistory *history, Operation *operation, HistoryEvent *event,
     good = linear_add(history->linear, event, history->lines, error);
     history->judged_ok += good && (event->type == HISTORY_OK || event->refused);
     operation->judged = good && event->type == HISTORY_INVOKE;
+    if (good && event->type != HISTORY_INVOKE &&
+        !(history->looks && history->changes)) {
+        bool answered = event->type == HISTORY_OK || event->refused;
+
+        history->looks |= answered && !is_called(event, "write");
+        history->changes |=
+            event->type != HISTORY_FAIL && !is_called(event, "read");
+    }
     return good;
 }
 
@@ -219,6 +235,14 @@ uint64_t
 run_history_judged_ok(const RunHistory *history)
 {
     return history->judged_ok;
+}
+
+const char *
+run_history_only(const RunHistory *history)
+{
+    return history->looks == history->changes ? NULL
+           : history->looks                   ? "read"
+                                              : "wrote";
 }
 
 void

@@ -27,6 +27,9 @@ bool run_history_outcome(RunHistory *history, SimTime now, const Effect *probe,
                          GError **error);
 /* Returns how many operations succeeded and were accepted by @linear. */
 uint64_t run_history_judged_ok(const RunHistory *history);
+/* Returns "read" or "wrote" if the judged operations did nothing else, so that
+ * no answer can be wrong. Otherwise returns NULL. */
+const char *run_history_only(const RunHistory *history);
 /* Passes further operations to @linear, which is borrowed and may be NULL. */
 void run_history_set_judge(RunHistory *history, Linear *linear);
 /* Completes the file and frees @history. If a line could not be written,

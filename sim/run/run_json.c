@@ -65,6 +65,15 @@ run_json(const RunOptions *options, const RunResult *result)
     if (result->unknown[0] != '\0') {
         MEMBER("unknown", string, result->unknown);
     }
+    if (result->evidence.count > 0) {
+        json_builder_set_member_name(json, "lacks");
+        json_builder_begin_object(json);
+        for (unsigned i = 0; i < result->evidence.count; i++) {
+            MEMBER(result->evidence.lacks[i].key, string,
+                   result->evidence.lacks[i].why);
+        }
+        json_builder_end_object(json);
+    }
     if (options->stops.end != 0) {
         MEMBER("cut_ns", int, (gint64)options->stops.end);
     }

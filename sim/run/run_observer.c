@@ -97,6 +97,9 @@ run_observer_see(void *user, const Record *record)
             observer->last_fault_at = observer->now;
         }
     }
+    if (event_cell(record->event) > observer->scenario->node_count) {
+        run_clients_observe(observer->clients, record);
+    }
     for (unsigned i = 0; i < record->operation_count; i++) {
         on_operation(observer, event_cell(record->event),
                      &record->operations[i]);
@@ -272,7 +275,6 @@ on_operation(RunObserver *observer, NodeId id, const RecordOperation *operation)
 {
     GError *error = NULL;
 
-    run_clients_observe(observer->clients, id, operation);
     observer->successes +=
         operation->ends && operation->probe->probe.values[1] == CLIENT_OK;
     if (!operation->ends) {

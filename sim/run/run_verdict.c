@@ -9,6 +9,7 @@
 #include "sim/companion/trace_words.h"
 #include "sim/anomalies/anomaly_text.h"
 #include "sim/linearizability/linear_text.h"
+#include "sim/run/run_evidence.h"
 #include "sim/run/run_expect.h"
 #include "sim/run/signature.h"
 #include "sim/scenario/scenario_source.h"
@@ -118,12 +119,52 @@ offer_doubt(const RunObserver *observer, RunResult *result, const char *why)
     }
 }
 
-/* Keeps the first doubt that is no known failure. That of the history comes
- * after the others, and those with RUN_UNPROVEN come last. */
+/* A known failure may have ended a part of the run, which is no lack. */
+static void
+tell_evidence(const RunObserver *observer, RunResult *result)
+{
+    const RunOptions *options = observer->options;
+    Evidence *evidence = &result->evidence;
+
+    if (!options->evidence.wanted || !checks_whole(observer->checks) ||
+        checks_violations(observer->checks)->len > 0) {
+        return;
+    }
+    run_evidence_find(observer, result);
+    *evidence = *checks_evidence(observer->checks);
+    while (options->evidence.alone && evidence->count > 0 &&
+           evidence->lacks[evidence->count - 1].need >= EVIDENCE_CHANCE) {
+        evidence->count--;
+    }
+    for (unsigned i = 0; i < evidence->count; i++) {
+        g_autofree char *why = g_strdup(evidence->lacks[i].why);
+
+        mask_copy(evidence->lacks[i].why, why, sizeof evidence->lacks[i].why);
+    }
+}
+
+static void
+offer_lacks(const RunObserver *observer, RunResult *result, EvidenceNeed need)
+{
+    for (unsigned i = 0; i < result->evidence.count; i++) {
+        const EvidenceLack *lack = &result->evidence.lacks[i];
+
+        if (lack->need == need && result->unknown[0] == '\0') {
+            g_autofree char *text = evidence_text(lack->key, lack->why);
+
+            offer_doubt(observer, result, text);
+            result->unproven = result->unknown[0] != '\0';
+        }
+    }
+}
+
+/* Keeps the first doubt that is no known failure. A lack of evidence explains
+ * why an expectation has no data, so it comes before that. Those with
+ * RUN_UNPROVEN come last. */
 static void
 choose_doubt(const RunObserver *observer, RunResult *result)
 {
-    g_autofree char *history = g_strdup(result->unknown);
+    g_autofree char *unjudged = g_strdup(result->unknown);
 
     result->unknown[0] = '\0';
     tell_cut(observer, result);
@@ -137,7 +178,13 @@ choose_doubt(const RunObserver *observer, RunResult *result)
                 offer_doubt(observer, result, *why);
             }
         }
-        offer_doubt(observer, result, weak ? "" : history);
+        if (!weak) {
+            offer_lacks(observer, result, EVIDENCE_MOST);
+            offer_doubt(observer, result, unjudged);
+        }
+    }
+    if (observer->options->evidence.alone) {
+        offer_lacks(observer, result, EVIDENCE_ONCE);
     }
 }
 
@@ -167,8 +214,6 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
     if (observer->never_differed && checks_whole(observer->checks)) {
         doubt_alike(observer);
     }
-    run_expect_idle_faults(observer->checks, observer->scenario);
-    run_expect_idle_bugs(observer->checks, observer->scenario);
     if (observer->metrics != NULL) {
         Totals totals = {result, observer->checks};
         uint64_t bytes;
@@ -182,7 +227,6 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
         checks_totals(observer->checks, false, set_metric, &totals);
         checks_totals(observer->checks, true, set_metric, &totals);
         add_failovers(observer, result);
-        run_expect_idle_end(observer->checks, observer->scenario, result);
     }
     result->sent = run_metric(result, METRIC(messages_sent));
     result->delivered = run_metric(result, METRIC(messages_delivered));
@@ -207,6 +251,9 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
     judge_expectations(observer, result);
     rank(result, observer->options->signature);
     name_members(observer->scenario, result);
+    memcpy(result->faults, world_counts(engine_world(observer->engine)),
+           sizeof(result->faults));
+    tell_evidence(observer, result);
     choose_doubt(observer, result);
     tell_omitted(observer->checks, result);
     if (checks_idle(observer->checks) != NULL) {
@@ -219,8 +266,6 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
     result->virtual_ns = observer->now;
     result->plan_origin = world_origin(engine_world(observer->engine));
     result->digest = digest_value(&observer->digest);
-    memcpy(result->faults, world_counts(engine_world(observer->engine)),
-           sizeof(result->faults));
     if (observer->coverage != NULL) {
         result->state_count =
             coverage_states(observer->coverage, result->states);

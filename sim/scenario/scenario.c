@@ -526,6 +526,7 @@ scenario_free(Scenario *scenario)
     g_free(scenario->mutation);
     g_free(scenario->shared_start);
     g_free(scenario->date);
+    g_strfreev(scenario->expect.may_idle);
     g_free(scenario->without_effect);
     g_free(scenario->antithesis);
     g_free(scenario->experiments);

@@ -237,10 +237,11 @@ typedef struct Expect {
     ScenarioScript observer;
     const NodeGroup *hosts; /* Scenario.hosts, for the observer */
     unsigned host_group_count;
-    bool scripts;   /* the scenario has one, which may state any metric */
-    bool commands;  /* a node or client of the scenario has one */
-    bool maelstrom; /* a node has that key */
-    char *model;    /* for the histories that commands print; or NULL */
+    bool scripts;    /* the scenario has one, which may state any metric */
+    bool commands;   /* a node or client of the scenario has one */
+    bool maelstrom;  /* a node has that key */
+    char **may_idle; /* keys that need no evidence, ended by NULL; or NULL */
+    char *model;     /* for the histories that commands print; or NULL */
 } Expect;
 
 typedef struct Scenario {

@@ -91,6 +91,9 @@ item_wanted(const char *key, const char *text)
     if (g_str_has_suffix(key, "ignore")) {
         return text[0] != '\0' ? NULL : "a pattern for names of tables";
     }
+    if (g_str_has_suffix(key, "may_idle")) {
+        return text[0] != '\0' ? NULL : "a key such as clients.1";
+    }
     if (g_str_has_suffix(key, "ports")) {
         return scenario_networks_parse_ports(text, &(ScenarioPorts){0})
                    ? NULL

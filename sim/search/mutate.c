@@ -44,7 +44,7 @@ static void
 work(void *data, GByteArray *reply)
 {
     const Job *job = data;
-    const MutantCounts *counts = job->row == NULL ? mutant_count(true) : NULL;
+    const MutantCounts *counts = job->row == NULL ? mutant_survey() : NULL;
     RunOptions options = job->options->run;
     g_autofree RunResult *result = g_new0(RunResult, 1);
     g_autofree Answer *answer = g_new0(Answer, 1);

@@ -297,6 +297,7 @@ run_unit(const SweepWork *work, const SweepUnit *unit, RunOptions *options,
     options->scenario_given = scenario;
     options->plan_given = options->plan_given ?: work->plan;
     options->coverage = true;
+    options->evidence.wanted &= try == NULL; /* the user has not declared it */
     options->profiles = work->options->variant_count > 1 &&
                         seed - work->options->run->seed < PROFILED_SEEDS;
     /* One more fault would change the others that a run aims. */
@@ -400,6 +401,8 @@ fill_row(ResultsRow *row, const SweepUnit *unit, const RunResult *result)
     }
     fill_idle(row, result);
     memcpy(row->omitted, result->omitted, sizeof(row->omitted));
+    row->evidence = result->evidence;
+    row->unproven = result->unproven;
     row->rates = result->rates;
     row->reached = result->reached;
     row->state_count = result->state_count;

@@ -19,6 +19,7 @@ clients:
 faults: {beyond_budget: true}
 
 expect:
+  may_idle: [faults.ordered]  # one case demands that no read meets its fault
   script_file: tours/broker_log.lua
   criteria:
     - cases >= 15

@@ -31,4 +31,5 @@ clients:
       agree all
 
 expect:
+  may_idle: [clients.tasks]  # the tasks only wait
   safety: true

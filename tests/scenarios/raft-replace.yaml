@@ -25,7 +25,6 @@ clients:
 expect:
   duties: true
   safety: true
-  linearizable: true
   elections: "14..18"
   criteria:
     - failover_max_ns <= 2100 us

@@ -115,6 +115,7 @@ expect:
   duties: true
   safety: true
   criteria: [settled >= 1]
+  may_idle: [clients.4, faults.timed]  # most runs have settled before the rescue
   # The last random fault is over at 11 s. After that, a write must succeed. A restart cures
   # many stalls, so a run may need the one at 61 s only for a known cause. A sweep counts these runs.
   script: |

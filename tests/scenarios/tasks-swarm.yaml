@@ -133,6 +133,7 @@ buggify: {choose: [on, off]}
 
 expect:
   safety: true
+  may_idle: [clients.6, faults.timed]  # most runs have settled before the rescue
   criteria:
     - task-attempts >= 1
     - task-results-delivered >= 1

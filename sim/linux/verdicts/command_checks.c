@@ -576,9 +576,6 @@ observe(void *family, const Record *record)
             host->init_due = 0;
         } else if (fact->kind == FACT_RESTART || fact->kind == FACT_RESUME) {
             host->state = NULL;
-        } else if (fact->kind == FACT_FAULT &&
-                   fact->fault_kind == FAULT_MEMORY) {
-            self->memory_fault = true;
         }
     }
     if (record->input != NULL && scenario_command_of(scenario, id) != NULL) {
@@ -737,10 +734,6 @@ finish(void *family, G_GNUC_UNUSED SimTime at)
     doubt_spinners(self);
     command_properties_judge_end(self);
     command_progress_judge_end(self);
-    if (self->memory_fault) {
-        checks_tell_idle(self->checks,
-                         "the fault memory has no effect on Linux programs");
-    }
 }
 
 static void

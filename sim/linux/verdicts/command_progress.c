@@ -46,10 +46,13 @@ note_unready(CommandChecks *self, NodeId id)
         host->starts.ready_at == SIM_NEVER && calm_at != SIM_NEVER &&
         checks_now(self->checks) > calm_at + 2 * self->ready_at + SIM_S) {
         g_autofree char *name = command_state_name(self, id);
-        g_autofree char *text = g_strdup_printf(
-            "%s has not become ready since its last start", name);
 
-        checks_tell_idle(self->checks, text);
+        checks_lack(self->checks,
+                    host->was_ready ? EVIDENCE_CHANCE : EVIDENCE_ONCE,
+                    "nodes.log.ready",
+                    "%s has not become ready since its last start; compare "
+                    "log.ready or `health` with what it does",
+                    name);
     }
 }
 
@@ -83,6 +86,17 @@ command_progress_judge_starts(CommandChecks *self)
     }
 }
 
+static void
+lack_line(CommandChecks *self, const ScenarioGroup *group, const char *pattern)
+{
+    g_autofree char *key = g_strconcat(group->path, "log.", pattern, NULL);
+
+    checks_lack(self->checks, EVIDENCE_MOST, key,
+                "no line matches %s; compare the pattern with what the nodes "
+                "printed",
+                key);
+}
+
 /* A pattern that never matches is probably wrong, or the servers never came
  * up. */
 static void
@@ -112,7 +126,12 @@ judge_patterns(CommandChecks *self, const ScenarioGroup *group)
         command_last_words_note(self, group->first);
     }
     if (!led && !group->outside) {
-        checks_tell_idle(self->checks, "no line matches log.leader");
+        lack_line(self, group, "leader");
+    }
+    if (group->command.log[SCENARIO_LOG_APPLIED] != NULL &&
+        (checks_cluster(self->checks)->stated &
+         STATEMENT_BIT(STATEMENT_APPLIED)) == 0) {
+        lack_line(self, group, "applied");
     }
 }
 

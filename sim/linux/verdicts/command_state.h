@@ -70,8 +70,7 @@ typedef struct CommandChecks {
     bool node_has_templates;
     bool past_first; /* a template has begun a command other than first_ */
     unsigned assertions, template_commands; /* evaluated, and begun */
-    bool memory_fault; /* a fault of the kind memory has hit a node */
-    SimTime fault_at;  /* when a fault last began or ended */
+    SimTime fault_at; /* when a fault last began or ended */
     int faults_in_force;
 } CommandChecks;
 

@@ -319,6 +319,39 @@ judge_cases(CommandTests *tests, NodeId id, int status)
     note_meeting(tests, id);
 }
 
+/* A command may exit with 0 although each of its requests was refused. */
+static void
+find_refusals(CommandTests *tests, NodeId id)
+{
+    const Scenario *scenario = checks_scenario(tests->checks);
+    const ClientGroup *group = scenario_client_group(scenario, id);
+    const GPtrArray *all = exchange_log_all(tests->clients[id].requests);
+    const Exchange *refused = NULL;
+    g_autofree char *key = NULL;
+
+    for (unsigned i = 0; i < all->len; i++) {
+        const Exchange *one = all->pdata[i];
+
+        if (one->end != EXCHANGE_ANSWERED || one->role == READER_PREPARES) {
+            continue;
+        }
+        /* A missing key or row is an answer, but a missing page is not. */
+        if (one->status != READER_REJECTED &&
+            one->status != READER_UNAVAILABLE &&
+            (one->status != READER_MISSING || one->request.size == 0)) {
+            return;
+        }
+        refused = refused ?: one;
+    }
+    if (refused != NULL && group != NULL) {
+        key = g_strdup_printf("clients.%td", group - scenario->clients);
+        checks_lack(tests->checks, EVIDENCE_MOST, key,
+                    "%s was never served: each request was refused, such as "
+                    "%.60s with %.100s; check its paths, password and server",
+                    key, refused->name, refused->answer);
+    }
+}
+
 bool
 command_tests_judge(CommandTests *tests, NodeId id, int status)
 {
@@ -349,11 +382,12 @@ command_tests_judge(CommandTests *tests, NodeId id, int status)
     } else if (good && failed <= no_tests && report->seen &&
                tests->passed == before.passed) {
         doubt_no_pass(tests, id, tests->tolerated > before.tolerated);
-    } else if (good && !report->seen && is_awaited(tests, id)) {
+    } else if (good && !report->seen) {
+        find_refusals(tests, id);
         if (report->says_none && !report->says_some) {
             doubt(tests, id, "ran no test", "its output says so");
         } else {
-            tests->by_status = true;
+            tests->by_status |= is_awaited(tests, id);
         }
     }
     test_client_clear(client);

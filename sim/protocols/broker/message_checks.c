@@ -318,9 +318,8 @@ finish(void *family, G_GNUC_UNUSED SimTime at)
         checks_explain(checks, "safety", why);
         checks_explain(checks, "drained", why);
         checks_tell(checks, why);
-    } else if (why == NULL) {
-        tracker_idle_tell(tracker);
     }
+    tracker_idle_tell(tracker);
 }
 
 static bool

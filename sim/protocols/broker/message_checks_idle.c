@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Names the topics and subscriptions about which a run proves nothing. The text
- * has no counts, so a sweep can add up equal lines. */
+/* Names the topics, their settings and the subscriptions about which a run proves nothing. */
 #include "nodes/broker/topics/range_tree.h"
 #include "sim/protocols/broker/message_checks_private.h"
 
@@ -35,33 +34,85 @@ is_unused(const Tracker *tracker, const char *pattern)
     return !topic_name_is_dead(pattern);
 }
 
+/* Returns true if a client of @group has got a message. */
+static bool
+has_taken(const Tracker *tracker, const ClientGroup *group)
+{
+    for (NodeId id = 1; id < tracker->clients->len; id++) {
+        const TrackedClient *client = tracker_client(tracker, id);
+
+        if (client->known && client->flags->len > 0 &&
+            scenario_client_group(checks_scenario(tracker->checks),
+                                  tracker_host(tracker, id)) == group) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void
 tracker_idle_tell(const Tracker *tracker)
 {
-    g_autoptr(GString) text = g_string_new(NULL);
+    const Scenario *scenario = checks_scenario(tracker->checks);
+    bool taken = false;
 
     LADDER_EACH (node, tracker->topics) {
         const TrackedTopic *topic = ladder_item(node);
 
+        taken |= topic->messages->len > 0 && !is_refused(topic);
+    }
+    LADDER_EACH (node, tracker->topics) {
+        const TrackedTopic *topic = ladder_item(node);
+        g_autofree char *key =
+            g_strconcat("clients.topics.", topic->name, NULL);
+
+        /* A seed may give one of several topics no room. */
         if (is_refused(topic)) {
-            g_string_append_printf(
-                text, "; all messages of topic %s were refused", topic->name);
+            checks_lack(tracker->checks,
+                        taken ? EVIDENCE_CHANCE : EVIDENCE_MOST, key,
+                        "all messages of topic %s were refused; check the "
+                        "producer's `config`, and the topic's limits",
+                        topic->name);
         }
     }
-    for (NodeId id = 1; id < tracker->clients->len; id++) {
+    if (tracker->settings->len > 0 && g_tree_nnodes(tracker->topics) > 0) {
+        const BrokerSettings *settings = tracker->settings->pdata[0];
+
+        LADDER_EACH (node, settings->rules) {
+            const char *pattern = g_tree_node_key(node);
+            g_autofree char *key =
+                g_strconcat("nodes.config.topic.", pattern, NULL);
+
+            if (is_unused(tracker, pattern)) {
+                checks_lack(
+                    tracker->checks, EVIDENCE_ONCE, key,
+                    "%s has no effect, because nobody publishes to that topic",
+                    key);
+            }
+        }
+    }
+    for (NodeId id = 1; scenario != NULL && id < tracker->clients->len; id++) {
         const TrackedLink *link = tracker_client(tracker, id)->link;
 
         for (char **pattern = link != NULL ? link->patterns : NULL;
              pattern != NULL && *pattern != NULL; pattern++) {
-            if (is_unused(tracker, *pattern)) {
-                g_string_append_printf(
-                    text,
-                    "; client %u subscribes to %s, where nobody publishes",
-                    tracker_host(tracker, id), *pattern);
+            const ClientGroup *group =
+                scenario_client_group(scenario, tracker_host(tracker, id));
+
+            bool unused = is_unused(tracker, *pattern);
+
+            if (group != NULL && !topic_name_is_dead(*pattern) &&
+                (unused || !has_taken(tracker, group))) {
+                g_autofree char *key =
+                    g_strdup_printf("clients.%td", group - scenario->clients);
+
+                checks_lack(tracker->checks, EVIDENCE_MOST, key,
+                            "%s subscribes to %s, %s", key, *pattern,
+                            unused ? "where nobody publishes; compare the "
+                                     "topics in the clients' `config`"
+                                   : "but got no message; check its `start`, "
+                                     "and where it begins to read");
             }
         }
-    }
-    if (text->len > 0) {
-        checks_tell_idle(tracker->checks, text->str + 2);
     }
 }

@@ -309,6 +309,11 @@ finish(void *family, SimTime end)
         end_task(census, g_tree_node_value(at));
     }
     census_text_tell(census);
+    if (census->submitted > 0 && census->events[TASK_EVENT_STARTED] == 0) {
+        checks_lack(census->checks, EVIDENCE_MOST, "clients.tasks",
+                    "tasks were submitted, but none started; compare what they "
+                    "need with the tags and resources in nodes.config");
+    }
 }
 
 static void

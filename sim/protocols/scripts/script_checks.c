@@ -12,6 +12,7 @@
 #include "sim/checks/properties.h"
 #include "sim/companion/trace_words.h"
 #include "sim/metrics/lower_bounds.h"
+#include "sim/protocols/scripts/script_settings.h"
 #include "sim/scenario/scenario.h"
 #include "sim/util/compare.h"
 #include "sim/util/histogram.h"
@@ -332,6 +333,8 @@ on_probe(ScriptChecks *self, NodeId host, const Effect *probe)
     case PROBE_SCRIPT_FINISHED:
         set_place(self, host, NULL);
         break;
+    case PROBE_SCRIPT_UNANSWERED:
+        break;
     case PROBE_SCRIPT_ERROR:
         script_checks_fail(self, CHECK, host, record_payload(probe));
         if (checks_whole(self->checks)) {
@@ -539,6 +542,7 @@ finish(void *family, SimTime at)
     for (unsigned i = 0; i < scenario->group_count; i++) {
         only_scripts = only_scripts && scenario->groups[i].script.text != NULL;
     }
+    script_settings_find_unread(self->checks);
     if (only_scripts) {
         checks_explain(self->checks, "safety",
                        "only an observer (expect.script) has invariants for "

@@ -449,8 +449,18 @@ finish(void *family, G_GNUC_UNUSED SimTime at)
         const char *name = self->names->pdata[i];
 
         if (g_hash_table_lookup(self->seen, name) == NULL) {
-            g_string_append(missing, missing->len > 0 ? ", " : "");
+            size_t from =
+                g_string_append(missing, missing->len > 0 ? ", " : "")->len;
+            g_autofree char *key = NULL;
+
             trace_words_text(missing, name, strlen(name));
+            key = g_strconcat("expect.script.", missing->str + from, NULL);
+            if (self->fact_count > 0) {
+                checks_lack(self->checks, EVIDENCE_ONCE, key,
+                            "the observer waited in vain for the fact %s; "
+                            "compare that name with the calls of fact()",
+                            missing->str + from);
+            }
         }
     }
     text = g_strdup_printf("the observer waited in vain for the fact %s",
@@ -460,8 +470,6 @@ finish(void *family, G_GNUC_UNUSED SimTime at)
                                        ? text
                                        : "the observer asks for no fact: call "
                                          "on() or latest() at its start");
-    } else if (missing->len > 0) {
-        checks_tell_idle(self->checks, text);
     }
 }
 

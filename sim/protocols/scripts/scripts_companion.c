@@ -45,6 +45,9 @@ script_words(GString *out, const uint64_t *values, Slice bytes)
     case PROBE_SCRIPT_FINISHED:
         g_string_append(out, "has finished");
         break;
+    case PROBE_SCRIPT_UNANSWERED:
+        g_string_append(out, "has waited in vain");
+        break;
     case PROBE_SCRIPT_ERROR:
         g_string_append_printf(out, "fails at %s", line->str);
         break;

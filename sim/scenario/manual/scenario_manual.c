@@ -456,14 +456,12 @@ append_criteria(GString *out)
         "the criterion is still pending. run.json and the summary show what "
         "was measured. The verdict is unknown if no node or client reported "
         "the data that a criterion needs. It is also unknown if no event was "
-        "judged. With random faults, a run without a judged event can still "
-        "pass. But a sweep is unknown if none of its runs judged an event.\n"
+        "judged. In a sweep with random faults, one run with a judged event is enough.\n"
         ".PP\n"
         "These rules also apply to the other `expect` keys that you set. The "
         "metrics takeover-time, failover-time, no-leader.max and recovery_ns "
         "measure waits. If no such wait occurred, an upper bound above 0 is "
-        "not judged. In a scenario without faults, only an unjudged "
-        "takeover-time makes the verdict unknown; the other three do not.");
+        "not judged.");
     for (unsigned i = 0; i < G_N_ELEMENTS(criteria); i++) {
         append_head(out, criteria[i][0]);
         append_text(out, criteria[i][1]);

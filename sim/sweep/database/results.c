@@ -298,6 +298,10 @@ bind_failure(sqlite3_stmt *insert, const ResultsRow *row)
 
     sqlite3_bind_text(insert, COLUMN_MESSAGE,
                       mask_text(g_strdup(first->message)), -1, g_free);
+    if (row->verdict == RESULTS_UNKNOWN && row->unproven) {
+        sqlite3_bind_text(insert, COLUMN_CHECK, RESULTS_EVIDENCE, -1,
+                          SQLITE_STATIC);
+    }
     if (row->signature[0] == '\0') {
         return;
     }

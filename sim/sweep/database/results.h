@@ -34,6 +34,13 @@
 /* The table `sweep` has this name for each shard that has ended its tries. */
 #define RESULTS_TEST_SHARD "test_shard %u/%u"
 
+/* The `failed_check` of a run that has no verdict only for lack of evidence. */
+#define RESULTS_EVIDENCE "evidence"
+/* True in SQL for such a row of `runs`. */
+#define RESULTS_UNPROVEN                                                       \
+    "(verdict = 'unknown' AND (failed_check IS '" RESULTS_EVIDENCE "' OR"      \
+    "  message GLOB '" RUN_UNPROVEN "*'))"
+
 typedef enum ResultsVerdict {
     RESULTS_PASS = RUN_PASS,
     RESULTS_VIOLATED = RUN_VIOLATED,
@@ -91,7 +98,9 @@ typedef struct ResultsRow {
     unsigned limit_count;
     char idle[RUN_IDLE_SIZE]; /* see RunResult */
     char omitted[RUN_OMITTED_SIZE];
-    Rates rates; /* of the links */
+    Evidence evidence;
+    bool unproven; /* see RunResult */
+    Rates rates;   /* of the links */
     Reached reached;
     CoverageState states[COVERAGE_STATES_MAX]; /* passed through */
     unsigned state_count;
@@ -215,6 +224,7 @@ typedef struct ResultsUnknown {
     uint64_t count;
     unsigned first_variant;
     uint64_t first_seed;
+    bool unproven; /* the runs only lack evidence */
 } ResultsUnknown;
 
 /* Returns the reasons, in the order of their first seeds. Rows of older
@@ -253,6 +263,11 @@ GArray *results_criteria(Results *results, GError **error);
 /* Returns the first of these @criteria that a sweep needs in order to pass, but
  * that no run has judged. Returns NULL if there is none. */
 const ResultsCriterion *results_unjudged(const GArray *criteria);
+/* Sets *@doubt to the reason why the runs together lack evidence, or to NULL.
+ * The caller owns it. With @each_variant, most runs of each variant need a
+ * verdict. On an error, returns false and sets @error. */
+bool results_lack(Results *results, bool each_variant, char **doubt,
+                  GError **error);
 
 /* Returns the tests and properties, with the numbers of runs as their counts.
  * The caller owns the array (of Property). On an error, returns NULL and sets

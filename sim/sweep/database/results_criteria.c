@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Counts how many runs judged and met each criterion, lists the runs that did
- * not, and counts the invariants that judged nothing. */
+ * not, and counts missing evidence and the invariants that judged nothing. */
 #include "sim/sweep/database/results_private.h"
 
 #include "sim/run/run_expect.h"
@@ -46,6 +46,18 @@ results_add_criteria(Results *results, const ResultsRow *row, GError **error)
                  "REPLACE INTO unmet_criteria VALUES (%u, %lld, %Q, %d)",
                  row->variant, (long long)row->seed, row->criteria[i].text,
                  judged))) {
+            return false;
+        }
+    }
+    for (unsigned i = 0; i < row->evidence.count; i++) {
+        const EvidenceLack *lack = &row->evidence.lacks[i];
+
+        if (!results_run(results, error,
+                         "INSERT INTO lacks VALUES (%Q, %Q, 1, %u) ON CONFLICT(key)"
+                         "  DO UPDATE SET runs = runs + 1,"
+                         "  reason = min(reason, excluded.reason),"
+                         "  least = max(least, excluded.least)",
+                         lack->key, lack->why, evidence_runs(lack->need))) {
             return false;
         }
     }
@@ -131,12 +143,54 @@ results_unjudged(const GArray *criteria)
             &g_array_index(criteria, ResultsCriterion, i);
 
         if (one->judged == 0 && strcmp(one->text, "linearizable") != 0 &&
-            !g_str_has_prefix(one->text, RUN_EXPECT_VALID) &&
-            !g_str_has_suffix(one->reason, RUN_EXPECT_EXCUSED)) {
+            !g_str_has_prefix(one->text, RUN_EXPECT_VALID)) {
             return one;
         }
     }
     return NULL;
+}
+
+bool
+results_lack(Results *results, bool each_variant, char **doubt, GError **error)
+{
+    sqlite3_stmt *row = results_prepare(
+        results,
+        "SELECT count(*), (SELECT count(*) FROM runs WHERE variant = "
+        "own.variant)"
+        "  AS total, (SELECT name FROM variants WHERE variant = own.variant)"
+        "  FROM runs AS own WHERE verdict <> 'pass' AND " RESULTS_UNPROVEN
+        "  GROUP BY variant HAVING 2 * count(*) > total",
+        error);
+
+    *doubt = NULL;
+    if (row != NULL && each_variant && sqlite3_step(row) == SQLITE_ROW) {
+        const char *name = results_column(row, 2);
+
+        *doubt =
+            g_strdup_printf("%s of %s seeds%s%s left a part of the test undone",
+                            results_column(row, 0), results_column(row, 1),
+                            name[0] != '\0' ? " with " : "", name);
+    }
+    if (!results_end(results, row, error)) {
+        return false;
+    }
+    if (*doubt != NULL || !results_has_table(results, "lacks")) {
+        return true;
+    }
+    /* Runs with a fault at a collected point need no evidence. */
+    row = results_prepare(results,
+                          "SELECT key, reason FROM lacks WHERE runs >= least AND runs >="
+                          "  (SELECT count(*) FROM runs) -"
+                          "  (SELECT count(*) FROM tries JOIN runs"
+                          "    ON runs.seed = try) ORDER BY key",
+                          error);
+    if (row != NULL && sqlite3_step(row) == SQLITE_ROW) {
+        g_autofree char *text =
+            evidence_text(results_column(row, 0), results_column(row, 1));
+
+        *doubt = g_strconcat("in every run, ", text, NULL);
+    }
+    return results_end(results, row, error);
 }
 
 static void

@@ -201,7 +201,7 @@ clear_group(void *data)
     g_free(group->stall);
 }
 
-/* @query selects variant, seed and reason. */
+/* @query selects variant, seed, reason, and whether it is RESULTS_UNPROVEN. */
 static GArray *
 count_reasons(Results *results, const char *query, GError **error)
 {
@@ -220,7 +220,8 @@ count_reasons(Results *results, const char *query, GError **error)
             ResultsUnknown one = {
                 .message = g_strdup(results_column(list, 2)),
                 .first_variant = (unsigned)sqlite3_column_int64(list, 0),
-                .first_seed = (uint64_t)sqlite3_column_int64(list, 1)};
+                .first_seed = (uint64_t)sqlite3_column_int64(list, 1),
+                .unproven = sqlite3_column_int(list, 3) != 0};
 
             g_array_append_val(unknowns, one);
             place = unknowns->len;
@@ -236,12 +237,12 @@ count_reasons(Results *results, const char *query, GError **error)
 GArray *
 results_unknowns(Results *results, GError **error)
 {
-    return count_reasons(
-        results,
-        "SELECT variant, seed, message FROM runs WHERE verdict <> 'pass'"
-        "  AND verdict = 'unknown' AND message <> ''"
-        "  ORDER BY seed < 0, seed, variant",
-        error);
+    return count_reasons(results,
+                         "SELECT variant, seed, message, " RESULTS_UNPROVEN
+                         "  FROM runs WHERE verdict <> 'pass'"
+                         "  AND verdict = 'unknown' AND message <> ''"
+                         "  ORDER BY seed < 0, seed, variant",
+                         error);
 }
 
 GArray *
@@ -249,7 +250,7 @@ results_excuses(Results *results, GError **error)
 {
     return count_reasons(
         results,
-        "SELECT variant, seed, excuse FROM explanations CROSS JOIN runs"
+        "SELECT variant, seed, excuse, 0 FROM explanations CROSS JOIN runs"
         "  USING(variant, seed) WHERE excuse <> '' AND verdict = 'pass'"
         "  ORDER BY seed < 0, seed, variant",
         error);

@@ -45,6 +45,8 @@ static const char schema[] =
     "  PRIMARY KEY(variant, seed, line)) WITHOUT ROWID;"
     "CREATE TABLE idle(text TEXT PRIMARY KEY, runs INTEGER NOT NULL)"
     "  WITHOUT ROWID;"
+    "CREATE TABLE lacks(key TEXT PRIMARY KEY, reason TEXT NOT NULL,"
+    "  runs INTEGER NOT NULL, least INTEGER NOT NULL) WITHOUT ROWID;"
     "CREATE TABLE properties(kind TEXT NOT NULL, name TEXT NOT NULL,"
     "  held INTEGER NOT NULL, failed INTEGER NOT NULL,"
     "  tolerated INTEGER NOT NULL, PRIMARY KEY(kind, name)) WITHOUT ROWID;"

@@ -69,6 +69,8 @@ static const Table sums[] = {
                  "  judged = judged + excluded.judged,"
                  "  held = held + excluded.held," REASON},
     {"idle", "(text) DO UPDATE SET runs = runs + excluded.runs"},
+    {"lacks", "(key) DO UPDATE SET runs = runs + excluded.runs,"
+"  least = max(least, excluded.least)," REASON},
     {"properties", RESULTS_PROPERTIES_SUM},
     {NULL, NULL},
 };
@@ -88,6 +90,8 @@ static const Table bounds[] = {
                  "  judged = " JUDGED ","
                  "  held = max(held, excluded.held)," REASON},
     {"idle", "(text) DO UPDATE SET runs = max(runs, excluded.runs)"},
+    {"lacks", "(key) DO UPDATE SET runs = max(runs, excluded.runs),"
+"  least = max(least, excluded.least)," REASON},
     {"properties", "(kind, name) DO UPDATE SET held = max(held, excluded.held),"
                    "  failed = max(failed, excluded.failed),"
                    "  tolerated = max(tolerated, excluded.tolerated)"},

@@ -278,7 +278,10 @@ whole_trouble(const SweepSummary *summary)
     }
     return summary->outcome.interrupted       ? "the sweep was interrupted"
            : sweep_summary_runs(summary) == 0 ? "the sweep has no runs"
-                                              : summary->doubt;
+           : summary->doubt == NULL &&
+                   sweep_summary_status(summary) == RUN_UNKNOWN
+               ? "some runs have no verdict"
+               : summary->doubt;
 }
 
 static void

@@ -58,7 +58,14 @@ sweep_summary_of(const SweepTable *table, const SweepOptions *options,
         return NULL;
     }
     compare(summary);
-    if (summary->counts[RESULTS_PASS] > 0 &&
+    /* The answer to a question tells of its runs without a verdict. */
+    if (summary->counts[RESULTS_VIOLATED] == 0 &&
+        !results_lack(table->results, options->question == NULL,
+                      &summary->doubt, error)) {
+        sweep_summary_free(summary);
+        return NULL;
+    }
+    if (summary->counts[RESULTS_PASS] > 0 && summary->doubt == NULL &&
         summary->counts[RESULTS_VIOLATED] == 0) {
         summary->doubt = sweep_summary_doubt(
             summary->conditions, summary->faults, summary->properties,
@@ -411,8 +418,7 @@ sweep_summary_status(const SweepSummary *summary)
         const ResultsUnknown *one =
             &g_array_index(summary->unknowns, ResultsUnknown, i);
 
-        unproven +=
-            g_str_has_prefix(one->message, RUN_UNPROVEN) ? one->count : 0;
+        unproven += one->unproven ? one->count : 0;
     }
     return summary->counts[RESULTS_UNKNOWN] > unproven ||
                    summary->outcome.interrupted || summary->doubt != NULL ||

@@ -169,8 +169,9 @@ print_head(FILE *stream, const SweepSummary *summary)
             sweep_known_occurred(summary) ? "; with known failures" : "");
     if (summary->doubt != NULL) {
         fprintf(stream, "  unknown: %s\n\n", summary->doubt);
-    }
-    if (unjudged != NULL && summary->counts[RESULTS_PASS] == runs) {
+    } else if (unjudged != NULL &&
+               sweep_summary_status(summary) == RUN_UNKNOWN &&
+               summary->counts[RESULTS_PASS] > 0) {
         fprintf(stream,
                 "  unknown: no run judged %s; run more seeds, or change the "
                 "faults\n\n",

@@ -4,6 +4,7 @@ UNIT_TESTS += %D%/test_signature
 UNIT_TESTS += %D%/test_size
 SHELL_TESTS += %D%/test_bisect.sh
 SHELL_TESTS += %D%/test_end_when.sh
+SHELL_TESTS += %D%/test_evidence.sh
 SLOW_TESTS += %D%/test_gdb.sh
 SLOW_TESTS += %D%/test_input.sh
 SHELL_TESTS += %D%/test_members_judged.sh

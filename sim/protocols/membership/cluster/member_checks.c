@@ -437,27 +437,25 @@ finish(void *family, G_GNUC_UNUSED SimTime at)
     unsigned count = checks_node_count(audit->checks);
     bool unmatched =
         audit->rules != NULL && audit->rules->approval == ROSTER_RULE;
-    char line[160];
 
     if (audit->nodes == NULL) {
         return;
     }
     if (audit->nodes[1].settings.idle_key[0] != '\0') {
-        g_snprintf(line, sizeof(line),
-                   "nodes.config.%s has no effect: the last node is n%u",
-                   audit->nodes[1].settings.idle_key, count);
-        checks_tell_idle(audit->checks, line);
+        checks_lack(audit->checks, EVIDENCE_ONCE, "nodes.config",
+                    "nodes.config.%s has no effect: the last node is n%u",
+                    audit->nodes[1].settings.idle_key, count);
     }
     for (NodeId id = 1; unmatched && id <= count; id++) {
         unmatched = !tags_any(audit->rules->approve_tags,
                               audit->nodes[id].settings.tags);
     }
     if (unmatched) {
-        g_snprintf(line, sizeof(line),
-                   "nodes.config.approve_tags has no effect: no node has a tag "
-                   "of \"%.60s\"",
-                   audit->rules->approve_tags);
-        checks_tell_idle(audit->checks, line);
+        checks_lack(
+            audit->checks, EVIDENCE_ONCE, "nodes.config.approve_tags",
+            "nodes.config.approve_tags has no effect: no node has a tag "
+            "of \"%.60s\"",
+            audit->rules->approve_tags);
     }
 }
 

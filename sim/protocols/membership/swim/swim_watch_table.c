@@ -6,11 +6,11 @@
 
 #include "sim/protocols/membership/swim/swim_watch.h"
 
-typedef struct Evidence {
+typedef struct Signs {
     unsigned count;
     unsigned next; /* changes come in the order of their evidence */
     SwimUpdate items[SWIM_WIRE_UPDATES_MAX];
-} Evidence;
+} Signs;
 
 static unsigned __int128
 rank(const SwimUpdate *update)
@@ -27,7 +27,7 @@ same(const SwimUpdate *one, const SwimUpdate *other)
 }
 
 static void
-gather(SwimWatchStep *step, Evidence *evidence)
+gather(SwimWatchStep *step, Signs *evidence)
 {
     const SwimWatchMember *member = step->member;
     const SwimSettings *settings = &member->settings;
@@ -123,7 +123,7 @@ name_is_free(const SwimWatchStep *step, const SwimWatchRow *row)
 }
 
 static void
-judge_refutation(SwimWatchStep *step, const Evidence *evidence)
+judge_refutation(SwimWatchStep *step, const Signs *evidence)
 {
     const SwimUpdate *own = &step->member->rows[step->member->name].known;
     bool accused = false;
@@ -139,7 +139,7 @@ judge_refutation(SwimWatchStep *step, const Evidence *evidence)
 }
 
 static void
-judge_change(SwimWatchStep *step, Evidence *evidence, const SwimUpdate *update)
+judge_change(SwimWatchStep *step, Signs *evidence, const SwimUpdate *update)
 {
     const SwimWatchRow *row = &step->member->rows[update->member];
     const char *state = trace_words_views[update->state];
@@ -253,7 +253,7 @@ judge_deadline(const SwimWatchStep *step, const SwimWatchRow *row)
 }
 
 static void
-on_effect(SwimWatchStep *step, Evidence *evidence, const Effect *effect)
+on_effect(SwimWatchStep *step, Signs *evidence, const Effect *effect)
 {
     const uint64_t *values = effect->probe.values;
 
@@ -284,7 +284,7 @@ on_effect(SwimWatchStep *step, Evidence *evidence, const Effect *effect)
 void
 swim_watch_table(SwimWatchStep *step)
 {
-    Evidence evidence;
+    Signs evidence;
 
     gather(step, &evidence);
     for (unsigned i = 0; i < step->fx->count; i++) {

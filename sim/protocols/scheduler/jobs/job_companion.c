@@ -189,13 +189,12 @@ tell_cut(const Tally *tally, SimTime end)
 {
     SimTime needed = duration_needed(tally, end);
     ChartUnit unit = charts_unit(needed / 2);
-    g_autofree char *text = g_strdup_printf(
-        "job trace: the run covers only %" PRIu64 " of %" PRIu64
-        " jobs; set duration to at least \"%" PRIu64 " %s\"",
-        tally->fates[JOB_DUE], tally->fates[JOB_DUE] + after_end(tally),
-        needed / unit.size + 1, unit.name);
 
-    checks_tell_idle(tally->checks, text);
+    checks_lack(tally->checks, EVIDENCE_ONCE, "duration",
+                "job trace: the run covers only %" PRIu64 " of %" PRIu64
+                " jobs; set duration to at least \"%" PRIu64 " %s\"",
+                tally->fates[JOB_DUE], tally->fates[JOB_DUE] + after_end(tally),
+                needed / unit.size + 1, unit.name);
 }
 
 /* Tells where the simulated jobs differ from those of the trace. */

@@ -1,0 +1,127 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# A pass needs evidence that each part of the scenario did something.
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+
+cd "$folder"
+
+cat >raft.yaml <<'EOF'
+duration: 4 s
+nodes: {count: 3, program: raft-kv}
+network: {links: delay 1ms}
+clients: [{rate: 20/s}]
+faults: {timed: [{at: 2 s, kind: crash, nodes: leader, for: 500 ms}]}
+EOF
+cat >script.yaml <<'EOF'
+duration: 4 s
+nodes:
+  count: 1
+  config: {answers: true}
+  script: |
+    while true do
+      local _, from = receive()
+      fact("asked")
+      if config.answers then send(from, {}); fact("answered") end
+    end
+clients:
+  - config: {cut: 300 ms}
+    script: |
+      send(1, {}); receive("100 ms")
+      fault{kind = "partition", nodes = "n1", to = "clients", duration = config.cut}
+      sleep("100 ms")
+      send(1, {}); receive("100 ms")
+expect: {script: 'on("asked", function() end); on("answered", function() end)'}
+EOF
+cat >broker.yaml <<'EOF'
+duration: 3 s
+nodes: {count: 1, program: broker, config: {topic.jobs.durable: on}}
+clients:
+  - {program: producer, rate: 20/s, config: {topics: jobs}}
+  - {program: consumer, config: {topics: jobs}}
+EOF
+cat >linux.yaml <<'EOF'
+duration: 4 s
+nodes:
+  count: 1
+  command: echo hello >index.html; echo leads; exec busybox httpd -f -p 80
+  log: {leader: leads}
+clients: [{start: 1 s, variables: {URL: "n1/index.html"}, command: "busybox wget -qO- http://$URL; true"}]
+EOF
+
+# Each row has a scenario, a slip, the keys that lack evidence, and the cause.
+slips() {
+    while IFS='|' read -r scenario slip keys cause; do
+        expect 0 "$seedbed" run "$scenario.yaml" --no-out
+        expect 2 "$seedbed" run "$scenario.yaml" --no-out --set "$slip"
+        head -n 8 stdout >first && mv first stdout
+        says "$cause"
+        says "expect.may_idle: \[$keys\]"
+        expect 0 "$seedbed" run "$scenario.yaml" --no-out --set "$slip" --set "expect.may_idle=[$keys]"
+        expect 2 "$seedbed" sweep "$scenario.yaml" --no-out --seeds 1..3 -j1 --set "$slip" --junit junit.xml
+        grep -q '<error' junit.xml || fail "$slip: JUnit has no error"
+    done
+}
+
+slips <<'EOF'
+raft|network.links=delay 900ms|nodes, clients.0, faults.timed.0|no node became the leader
+raft|clients.0.start=5s|clients.0|the run ends before its `start`
+raft|clients.0.timeout=1ms|clients.0|tries another node before an answer can arrive
+raft|clients.0.stop=1s|faults.timed.0|came after the clients' last request
+raft|clients.0.region=eu-central-1|clients.0.region|set nodes.regions
+raft|faults.timed.0.at=10ms|faults.timed.0|no node was the leader then
+raft|faults.timed.0.at=5s|faults.timed.0|never began, because the run ended at 4 s
+raft|faults.timed=[{at: 1 s, kind: disk-eio, nodes: all, file: other, for: 1 s}]|faults.timed.0|made no difference
+raft|faults.random=[{kind: kill, every: 1 h, for: 1 s}]|faults.random|no random fault came
+raft|faults.random=[{kind: pause, every: 300 ms, for: 20 ms}, {kind: kill, every: 1 h, for: 1 s}]|faults.random.1|hardly ever comes
+raft|network.links=delay 1ms limit 10|network.links|a queue needs `rate`
+raft|network.rules=[{from: n1, to: n1, netem: loss 5%}]|network.rules.0|no direct link
+raft|expect={model: queue}|expect.model|descriptor 3
+script|nodes.config.answers=false|clients.0, expect.script.answered|no host answered it
+script|nodes.config.answer=false|nodes.config.answer|no script reads it
+script|clients.0.config.cut=1ms|faults.ordered|the ordered partition made no difference
+broker|clients.1.config.topics=job|clients.1|subscribes to job, where nobody publishes
+broker|clients=[{program: producer, stop: 1 s, config: {topics: jobs}}, {program: consumer, start: 2 s, config: {topics: jobs}}]|clients.1|but got no message
+broker|nodes.config={topic.job.durable: on}|nodes.config.topic.job|nobody publishes to that topic
+EOF
+
+expect 2 "$seedbed" run raft.yaml --no-out --set expect.linearizable=true --set 'clients.0.mix={write: 1}'
+says 'the clients only wrote'
+expect 2 "$seedbed" run raft.yaml --no-out --set faults=null --set 'expect.criteria=[failover-time <= 1 s]'
+says 'failover-time <= 1 s: not judged'
+
+# A client without requests only has to run.
+expect 0 "$seedbed" run raft.yaml --no-out --set 'clients=[{script: sleep(0)}]'
+
+# The folder has the lack, and a replay comes to the same verdict.
+expect 2 "$seedbed" run raft.yaml --set faults.timed.0.at=10ms --out idle
+grep -q '"faults.timed.0" *: *"faults.timed.0 (crash' idle/run.json || fail "run.json lacks the key"
+expect 2 "$seedbed" replay idle
+says '^the same: UNKNOWN'
+
+# A few seeds without evidence are no alarm, but most seeds of one variant are.
+expect 0 "$seedbed" sweep raft.yaml --seeds 1..12 -j1 --no-out --set 'clients.0.start={choose: [0 s, 0 s, 0 s, 0 s, 5 s]}'
+says '^PASS .* [1-5] unknown'
+expect 2 "$seedbed" sweep raft.yaml --seeds 1..12 -j1 --no-out --set 'clients.0.start={choose: [0 s, 5 s, 5 s, 5 s, 5 s]}'
+says '^UNKNOWN .* [1-5] passed'
+expect 2 "$seedbed" sweep raft.yaml --seeds 1..2 -j1 --no-out --vary clients.0.start=0s,1s,5s
+says '2 of 2 seeds with .*5s left a part of the test undone'
+
+# One run with the fact is enough, also in another part of a merge.
+rare='nodes.script=while true do local _, from = receive(); send(from, {}); fact("asked"); if config.answers then fact("answered") end end'
+expect 0 "$seedbed" sweep script.yaml --seeds 1..1 -j1 --no-out --set "$rare" --vary nodes.config.answers=true,false
+for shard in 1 2; do
+    expect 2 "$seedbed" sweep script.yaml --seeds 1..4 --shard $shard/2 -j1 --out part$shard --set "$rare" --set nodes.config.answers=false
+done
+expect 2 "$seedbed" merge merged part1 part2
+says 'in every run, the observer waited in vain for the fact answered'
+
+requires_commands
+requires busybox
+slips <<'EOF'
+linux|clients.0.variables.URL=n1:81/index.html|clients.0|check its host names, ports
+linux|clients.0.variables.URL=n7/index.html|clients.0|check its host names, ports
+linux|clients.0.variables.URL=n1/other.html|clients.0|each request was refused, such as .*404
+linux|nodes.log.leader=is the leader|nodes.log.leader|no line matches nodes.log.leader
+linux|faults.timed=[{at: 0 s, kind: crash, nodes: n1, after: rename *}]|faults.timed.0|never struck
+EOF
