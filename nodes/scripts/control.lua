@@ -432,4 +432,17 @@ function core.handlers.start(script)
   end)
 end
 
+-- Raises an error about a wrong setting of a module. Unless the script catches
+-- it, the run is refused.
+function core.refuse(why)
+  core.refusal = why
+  core.raise_refusal(why)
+end
+
+-- Like duration(), for the setting `name`.
+function core.time_setting(name, value)
+  local good, time = pcall(core.duration, value)
+  return good and time or core.refuse(name .. ": " .. time)
+end
+
 inspect = core.inspect

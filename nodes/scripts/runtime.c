@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "nodes/hash.h"
 #include "nodes/member.h"
 #include "nodes/ports.h"
 #include "nodes/scripts/runtime_private.h"
@@ -82,7 +83,9 @@ runtime_fail(Runtime *runtime, lua_State *thread, const char *message,
     first = script_error_text(start, runtime->parts, place);
     whole = g_strconcat(g_strdelimit(first, "\n", ' '),
                         traced ? lua_tostring(lua, -1) : "", NULL);
-    runtime_state(runtime, PROBE_SCRIPT_ERROR, 0, whole);
+    runtime_state(runtime, PROBE_SCRIPT_ERROR,
+                  hash_bytes(message, strlen(message), 0) == runtime->refusal,
+                  whole);
 }
 
 static RuntimeClaim *

@@ -4,6 +4,7 @@
  * functions for tasks are in runtime_tasks.c. */
 #include <string.h>
 
+#include "nodes/hash.h"
 #include "nodes/scripts/maelstrom_wire.h"
 #include "nodes/ports.h"
 #include "nodes/quantity.h"
@@ -451,6 +452,18 @@ set_groups(lua_State *lua, const NodeSetup *setup)
     lua_setfield(lua, -2, "groups");
 }
 
+/* Raises an error about a wrong setting. If the script does not catch it, the
+ * run is refused. */
+static int
+raise_refusal(lua_State *lua)
+{
+    const char *why = luaL_checkstring(lua, 1);
+
+    runtime_of(lua)->refusal = hash_bytes(why, strlen(why), 0);
+    lua_settop(lua, 1);
+    return lua_error(lua);
+}
+
 int
 runtime_core_open(lua_State *lua)
 {
@@ -474,6 +487,7 @@ runtime_core_open(lua_State *lua)
         {"sync", sync_file},
         {"read", read_file},
         {"halt", halt},
+        {"raise_refusal", raise_refusal},
         {"inspect", inspect},
         {NULL, NULL},
     };

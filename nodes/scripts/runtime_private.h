@@ -31,6 +31,7 @@ typedef struct Runtime {
     int handlers;     /* reference of the functions in Lua that get inputs */
     GArray *claims;   /* RuntimeClaim */
     bool failed;      /* an error has ended the script */
+    uint64_t refusal; /* hash of the last error about a wrong setting */
     uint64_t incarnation;
     Token last_token;
     void (*offer)(lua_State *lua);

@@ -10,6 +10,7 @@
 
 #include "sim/carriers/mutant.h"
 #include "sim/engine/world_bursts.h"
+#include "sim/protocols/scripts/script_checks.h"
 #include "sim/run/run_observer.h"
 #include "sim/run/run_watch.h"
 #include "sim/run/stall_watch.h"
@@ -105,6 +106,13 @@ run_engine_body(void *data)
             status = status ?: (int)work->result->verdict;
             work->result->mutation_times = mutant_times();
             run_watch_finish(here.watch, work->result);
+            if (status == RUN_VIOLATED &&
+                g_str_equal(work->result->violations[0].check,
+                            SCRIPT_CHECKS_SETTING)) {
+                g_set_error_literal(&error, RUN_ERROR, 0,
+                                    work->result->violations[0].message);
+                status = RUN_BAD_ARGUMENTS;
+            }
             status = visit(work, engine, status, &error);
         }
         /* A driven run ends with its process. To free a fork's memory would

@@ -100,7 +100,7 @@ function added.begin(store, size, name, list)
     error(("config.%s does not show an added entry; its first row is %s"):format(
       name, (rows[1] or "missing"):sub(1, 200)), 0)
   end
-  local good, why = pcall(eventually, config.patience or "20 s", function() shows(size) end, "200 ms")
+  local good, why = pcall(eventually, work.time("patience", "20 s"), function() shows(size) end, "200 ms")
   if not good then
     local small = size and pcall(eventually, "1 s", function() shows() end, "200 ms")
     work.doubt("the workload could not begin: " .. why:gsub("^[%w-]+%.lua:%d+: ", "") ..

@@ -178,20 +178,20 @@ local function run(store, finish, largest)
 end
 
 return function(store)
-  local largest, lossy = config.size or 200, config.loses == "newest" or config.loses == "any"
-  if not ((linearizable or config.reads == "stale") and (durable or lossy)) then
-    return work.doubt("state what the store promises: config.reads is linearizable or stale, " ..
-                 "and config.loses is nothing, newest or any")
+  local largest = config.size or 200
+  if not (linearizable or config.reads == "stale") then work.refuse("reads", "linearizable or stale") end
+  if not (durable or config.loses == "newest" or config.loses == "any") then
+    work.refuse("loses", "nothing, newest or any")
   end
   if me.incarnation > 1 then
     return work.doubt("a fault has restarted the client, which forgot its entries; leave it out of that fault")
   end
-  assert(math.type(largest) == "integer" and largest >= 13, "config.size must be at least 13")
+  if math.type(largest) ~= "integer" or largest < 13 then work.refuse("size", "13 or more bytes, without a unit") end
   if not added.begin(store, largest, "list", function() return list(store, choose(nodes)) end) or
     store.read_all and not added.begin(store, largest, "read", function() return store:read_all() end) then
     return
   end
-  local finish = duration(config.finish or now() + duration("10 s"))
+  local finish = work.time("finish", now() + duration("10 s"))
   if now() < finish then
     run(store, finish, largest)
   else

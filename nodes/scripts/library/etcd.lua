@@ -49,7 +49,7 @@ function etcd:watch(key, revision, f)
   end
 end
 
-local function range(key) return {key = encode(key), serializable = config.serializable} end
+local function range(key) return {key = encode(key), serializable = work.flag("serializable")} end
 local function entry_of(key, value) return {key = encode(key), value = encode(value)} end
 
 function etcd:read(key) return value_of((self:query("kv/range", range(key)).kvs or {})[1]) end
@@ -77,7 +77,7 @@ function etcd:update(keys, change)
 end
 
 function etcd.store()
-  local store = etcd.client(config.address)
+  local store = etcd.client(config.address and work.address())
   work.insist(store.read, store, "ready")
   return store
 end

@@ -11,7 +11,7 @@ local COMPRESSED = {br = true, deflate = true, gzip = true, ["x-gzip"] = true, z
 
 local settings, store = {}, {} -- The settings are text. In `config`, 012345 is the number 12345.
 for key, value in ("\n" .. core.config):gmatch("\n([^\n=]+)=([^\n]*)") do settings[key] = value end
-local function setting(name) return settings[name] or error("config." .. name .. " is missing", 0) end
+local function setting(name) return settings[name] or core.refuse("config." .. name .. " is missing") end
 
 -- Raises an error with `outcome`, "failed" or "timeout". No text of a server can change the outcome.
 local function raise(outcome, name, why)
@@ -26,7 +26,7 @@ local function in_json(text) return json.encode(text):sub(2, -2) end
 -- Returns the method, path, body and headers of the request `name`.
 local function compose(name, values)
   local method, path, body = setting(name):match("^(%u+) (/%S*) *(.*)$")
-  assert(method, "config." .. name .. " must begin with a method and a path")
+  if not method then work.refuse(name, "a method and a path") end
   local headers = {["content-type"] = body:find("^[%w_.-]+=") and "application/x-www-form-urlencoded" or
                      body:find("^[{%[]") and not body:find("^{%a") and "application/json" or "text/plain"}
   -- A server may close a kept connection at any time, and only a GET that reads can then be sent again.
@@ -269,7 +269,7 @@ end
 
 return {store = function()
   for key in pairs(settings) do setting(key:match("^(%a+)%.[oa][kt]$") or key) end
-  if not (settings.list or settings.write) then error("config needs either list, or read and write", 0) end
+  if not (settings.list or settings.write) then core.refuse("config needs either list, or read and write") end
   if settings.list or not config.address then setting("port") end
   if settings.setup then work.insist(ask, "setup", {}) end
   if settings.write then work.insist(read_back, "ready" .. me.id) end

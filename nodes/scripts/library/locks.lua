@@ -3,7 +3,7 @@
 -- config.finish, which must be after the last fault. Then it takes the lock once more.
 -- The history says when the client believes that it has the lock. The run checks that no
 -- two clients do so at once, and that each holder has a higher fence than the last.
-local history = require "history"
+local history, work = require "history", require "workload-steps"
 
 -- Returns true if the client has had the lock.
 local function take_turn(lock)
@@ -11,7 +11,7 @@ local function take_turn(lock)
   local good, result = pcall(lock.acquire, lock)
   if good then
     operation:ok(result)
-    sleep(config.hold)
+    sleep(work.time("hold"))
     history.invoke("release", "lock", result):ok()
   else
     assert(result:find("failed:") or result:find("timeout:"), result)
@@ -27,9 +27,9 @@ end
 return function(lock)
   history.model("fenced-lock")
   repeat
-    local last = now() >= duration(config.finish)
+    local last = now() >= work.time("finish")
     local held = take_turn(lock)
-    sleep(config.think)
+    sleep(work.time("think"))
   until last and held
   count("clients_finished")
 end

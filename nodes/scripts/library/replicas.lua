@@ -63,7 +63,7 @@ local function read_all(store)
   for index, node in ipairs(nodes) do tasks[index] = spawn(work.try, store.list, store, node) end
   for index, node in ipairs(nodes) do
     local good, result = await(tasks[index])
-    if good and config.sort then table.sort(result) end
+    if good and work.flag("sort") then table.sort(result) end
     if good then rows[node] = result end
     if not (good or silent) then silent, first = {("n%d: %s"):format(node, result)}, node end
   end
@@ -75,7 +75,7 @@ end
 -- `answered` is optional, too. It has the nodes for which list() has ever worked. No other is blamed for silence.
 return function(store, judge, answered)
   if #nodes < 2 and not judge then return work.doubt("nothing was compared: there is only one replica") end
-  local patience, known, changed_at, changes = duration(config.patience or "20 s"), {}, now(), 0
+  local patience, known, changed_at, changes = work.time("patience", "20 s"), {}, now(), 0
   while true do
     local rows, silent, silent_node = read_all(store)
     local total, changed, final = 0, false, nil

@@ -4,6 +4,13 @@ local work = require "workload-steps"
 
 local LIMIT = require("seedbed.core").host.timeout or "1 s"
 local sql, Connection = {}, {}
+local LEVELS = {["read uncommitted"] = true, ["read committed"] = true, ["repeatable read"] = true, serializable = true}
+
+local function isolation()
+  local level = tostring(config.isolation or "serializable"):gsub("-", " ")
+  return LEVELS[level:lower()] and level or
+    work.refuse("isolation", "read-uncommitted, read-committed, repeatable-read or serializable")
+end
 
 function Connection:close() self.stream:close() end
 
@@ -49,7 +56,7 @@ local function new_store(dialect)
         connection = open(dialect, work.address(dialect.port), work.login())
       end
       local good, result = pcall(work.without_effect, function(...)
-        dialect.begin(query, ((config.isolation or "serializable"):gsub("-", " ")))
+        dialect.begin(query, isolation())
         return f(...)
       end, ...)
       if not good and not pcall(query, "ROLLBACK") then connection:close() end

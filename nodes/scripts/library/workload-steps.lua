@@ -42,6 +42,7 @@ function work.start(workload, driver)
     if store.update then work.insist(store.update, store, {key}, function() return {[key] = 1} end) end
     return store
   end)
+  if not good and result == core.refusal then error(result, 0) end
   assert(good or me.incarnation == 1, result)
   if not good then return work.doubt("the workload could not begin: " .. tostring(result)) end
   least, outlasts_faults = 30, true
@@ -50,6 +51,7 @@ end
 
 -- Returns config.address, or else this port of a node. The clients are spread over the nodes.
 function work.address(port)
+  if config.address and not tostring(config.address):find(":%d+$") then work.refuse("address", "HOST:PORT") end
   return config.address or nodes[(me.index - 1) % #nodes + 1] .. ":" .. port
 end
 
@@ -69,13 +71,13 @@ end
 
 -- Calls f again and again until the time config.finish, or else for 10 s. Goes on if too few calls have succeeded.
 function work.run(f)
-  local finish, succeeded = duration(config.finish or now() + duration("10 s")), 0
+  local finish, succeeded = work.time("finish", now() + duration("10 s")), 0
   if now() >= finish and me.incarnation == 1 then
     work.doubt("config.finish has passed before the workload began; raise it")
   end
   while now() < finish do
     if work.try(f) then succeeded = succeeded + 1 end
-    sleep(config.think or "0..50 ms")
+    sleep(work.time("think", "0..50 ms"))
   end
   for _ = succeeded + 1, least do work.insist(f) end
 end
@@ -86,7 +88,7 @@ function work.insist(f, ...)
   while true do
     local good, result = work.try(f, ...)
     if good then return result end
-    if now() >= begun + duration(patience) then
+    if now() >= begun + work.time("patience", patience) then
       local why = ("not true within %s (config.patience): %s"):format(patience, result)
       assert(outlasts_faults, why)
       core.probe("script", why, 1, require("seedbed.client").VERDICT, duration(patience))
@@ -121,5 +123,19 @@ function work.numbers(text)
   for digits in (text or ""):gmatch("%d+") do list[#list + 1] = tonumber(digits) end
   return list
 end
+
+-- Refuses the run because of config[key].
+function work.refuse(key, expected)
+  core.refuse(("config.%s: found %s, expected %s"):format(key, config[key] == nil and "none" or config[key], expected))
+end
+
+-- Returns config[key], which must be missing, true or false.
+function work.flag(key)
+  if config[key] ~= nil and type(config[key]) ~= "boolean" then work.refuse(key, "true or false") end
+  return config[key]
+end
+
+-- Returns config[key], or else the default, in nanoseconds.
+function work.time(key, default) return core.time_setting("config." .. key, config[key] or default) end
 
 return work

@@ -8,6 +8,7 @@
 --   conclude(client)  if present, reads the final state; true if that has succeeded
 --   judge()           if present, is called at the end
 local clients = require "maelstrom.client"
+local refuse = require("seedbed.core").refuse
 local history = require "history"
 local names = require("maelstrom.messages").names
 local nemesis = require "maelstrom.nemesis"
@@ -25,19 +26,21 @@ local DEFAULTS = {
   planned = 0, -- 1: the scenario has the faults of `nemesis`, so the workload orders none
 }
 
+local function demand(good, why) return good or refuse(why) end
+
 local function read_options(given)
   local options = setmetatable({}, {__index = DEFAULTS})
   for name, value in pairs(given) do
-    assert(DEFAULTS[name], "found the setting " .. name .. ", expected an option of the workload")
+    demand(DEFAULTS[name], "found the setting " .. name .. ", expected an option of the workload")
     if type(DEFAULTS[name]) == "number" then
       value = name == "availability" and value == "total" and 1 or tonumber(value)
-      assert(value and value >= 0, name .. ": expected a number without a unit")
-      assert(value > 0 or DEFAULTS[name] == 0 or name == "rate", name .. ": expected more than 0")
+      demand(value and value >= 0, name .. ": expected a number without a unit")
+      demand(value > 0 or DEFAULTS[name] == 0 or name == "rate", name .. ": expected more than 0")
     end
     options[name] = value
   end
   local number, each = tostring(options.concurrency):match("^([1-9]%d*)(n?)$")
-  assert(number, "concurrency: expected a number such as 10 or 2n")
+  demand(number, "concurrency: expected a number such as 10 or 2n")
   options.concurrency = tonumber(number) * (each == "n" and #names or 1)
   return options
 end
@@ -49,7 +52,7 @@ local function make_workload(options)
       return make(options)
     end
   end
-  error(("found the workload %s, expected one of Maelstrom's"):format(options.workload))
+  refuse(("found the workload %s, expected one of Maelstrom's"):format(options.workload))
 end
 
 -- Returns a true value as soon as `attempt` does, and otherwise its last results.

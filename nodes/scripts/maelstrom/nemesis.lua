@@ -23,7 +23,8 @@ return function(names, interval, finish)
     return math.min(math.random(1000, 2 * interval), finish - now())
   end
   for name in names:gmatch("[^, ]+") do
-    local draw = kinds[name] or error("found the nemesis " .. name .. ", expected partition, pause or kill")
+    local draw = kinds[name] or
+      require("seedbed.core").refuse("found the nemesis " .. name .. ", expected partition, pause or kill")
     background(function()
       while now() < finish do
         local keys, time = draw(), pause()

@@ -19,7 +19,7 @@ local topologies = {
 }
 
 local function neighbours(topology)
-  local linked = topologies[topology] or error(("found the unknown topology %s"):format(topology))
+  local linked = topologies[topology] or require("seedbed.core").refuse(("found the unknown topology %s"):format(topology))
   local lists = {}
   for high, name in ipairs(names) do
     lists[name] = json.list()

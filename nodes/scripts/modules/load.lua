@@ -16,7 +16,7 @@ local last_key = 0 -- each user of each load has a key of its own
 
 local function expect(good, key, value, what)
   if not good then
-    error(("load: %s: found %s, expected %s"):format(key, tostring(value), what), 0)
+    core.refuse(("load: %s: found %s, expected %s"):format(key, tostring(value), what))
   end
 end
 
@@ -71,8 +71,8 @@ local function read_phases(keys, prefix)
            "either a rate or a think time")
     phases[i] = {
       start = before.stop, next = before.stop,
-      stop = length and before.stop + core.duration(length) or NEVER,
-      ramp = core.duration(get "ramp" or 0), think = get "think",
+      stop = length and before.stop + core.time_setting("load: duration", length) or NEVER,
+      ramp = core.time_setting("load: ramp", get "ramp" or 0), think = get "think",
       users = users, first_users = before.users,
       rate = get "rate" and read_rate(get "rate"), first_rate = before.rate or 0,
       even = get "even", kept = get "even", mix = read_mix(get "mix", prefix)}
@@ -188,7 +188,7 @@ local function act(run, user)
       run.free = run.free - 1
       perform(run, phase, user, planned)
       if not phase.rate then
-        local think = core.duration(phase.think or 0)
+        local think = core.time_setting("load: think", phase.think or 0)
         expect(phase.think or core.now() > planned, "mix",
                "an operation that takes no time", "a rate or a think time for it")
         wait_until(math.min(core.now() + think, to))
@@ -272,7 +272,7 @@ return function(keys)
   local run = {phases = read_phases(keys, prefix), prefix = prefix, key = last_key,
                tasks = {}, busy = {}, since = {}, free = 0,
                totals = {ok = 0, failed = 0, timeout = 0}}
-  local grace = core.duration(keys.grace or core.host.timeout or "1 s")
+  local grace = core.time_setting("load: grace", keys.grace or core.host.timeout or "1 s")
   run.grace, last_key = grace, last_key + USERS_MAX
   if run.phases[1].stop == NEVER then
     return background(drive, run, grace)

@@ -2,6 +2,7 @@
 -- services.random_calls{}: a workload for any declared service. It knows no model. The
 -- nodes check their own state, and this file checks pages, events and tenants' secrets.
 local call = require("seedbed.calls").declared
+local core = require "seedbed.core"
 local json = require "json"
 local Requests = require "seedbed.random_requests"
 
@@ -153,18 +154,20 @@ local function perform(run, operation, wait)
   count(answer and "random_calls_ok" or "random_calls_refused", (answer or refusal) and 1 or 0)
 end
 
+local function demand(good, why) return good or core.refuse("random_calls: " .. why) end
+
 local function read_options(given)
   local options = setmetatable({}, {__index = DEFAULTS})
   for key, value in pairs(given or {}) do
     if DEFAULTS[key] == nil or type(value) ~= type(DEFAULTS[key]) and key ~= "duration" then
-      error(("random_calls: found %s = %s, expected duration, services (a text), tenants (a number), values " ..
-             "(a table), settings or pages (true or false)"):format(key, value), 0)
+      core.refuse(("random_calls: found %s = %s, expected duration, services (a text), tenants (a number), values " ..
+                   "(a table), settings or pages (true or false)"):format(key, value))
     end
     options[key] = value
   end
-  assert(options.tenants >= 0 and options.tenants <= 9, "random_calls: tenants: expected 0 to 9")
+  demand(options.tenants >= 0 and options.tenants <= 9, "tenants: expected 0 to 9")
   for name, list in pairs(options.values) do
-    assert(type(list) == "table" and list[1] ~= nil, "random_calls: values: expected a list for " .. name)
+    demand(type(list) == "table" and list[1] ~= nil, "values: expected a list for " .. name)
   end
   return options
 end
@@ -184,8 +187,8 @@ local function new_run(options, description)
       found[operation.service] = true
     end
   end
-  for name in wanted:gmatch("%S+") do assert(found[name], "random_calls: the nodes have no service " .. name) end
-  assert(run.operations[1], "random_calls: found no operation to call")
+  for name in wanted:gmatch("%S+") do demand(found[name], "the nodes have no service " .. name) end
+  demand(run.operations[1], "found no operation to call")
   return run
 end
 
@@ -194,7 +197,8 @@ return function(given)
   local description, refusal
   repeat description, refusal = ask("cluster.describe", {details = true}, "") until description or refusal
   assert(description, "random_calls: the program does not describe its types; build it with this version of Seedbed")
-  local run, stop, tasks, focus = new_run(options, description), now() + duration(options.duration), {}, nil
+  local run, tasks, focus = new_run(options, description), {}, nil
+  local stop = now() + core.time_setting("random_calls: duration", options.duration)
   local watcher = background(function()
     while true do run.position = check_events(run, run.position, "", "1 s") end
   end)

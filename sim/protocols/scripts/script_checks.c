@@ -336,7 +336,8 @@ on_probe(ScriptChecks *self, NodeId host, const Effect *probe)
     case PROBE_SCRIPT_UNANSWERED:
         break;
     case PROBE_SCRIPT_ERROR:
-        script_checks_fail(self, CHECK, host, record_payload(probe));
+        script_checks_fail(self, values[0] != 0 ? SCRIPT_CHECKS_SETTING : CHECK,
+                           host, record_payload(probe));
         if (checks_whole(self->checks)) {
             set_place(self, host, NULL); /* a known failure has ended it */
         }

@@ -6,6 +6,9 @@
 
 #include "sim/checks/checks.h"
 
+/* A setting is wrong. This violation ends the run, which is then refused. */
+#define SCRIPT_CHECKS_SETTING "setting"
+
 extern const CheckFamily script_checks_family;
 
 /* Sets the metric @name to @value, or with @add increases it. If the name is

@@ -62,8 +62,8 @@ finds 'a replica stays behind' 6 "$bug=behind"
 # Nothing passes without a promise, or with a request that shows no entry.
 for key in reads loses; do
     sed "s/$key: [a-z]*,//" entries.yaml >less.yaml
-    expect 2 "$seedbed" run less.yaml --no-out
-    says 'state what the store promises'
+    expect 254 "$seedbed" run less.yaml --no-out
+    grep -q "config.$key: found none, expected" stderr || fail "$(cat stderr)"
 done
 for wrong in read.at=other finish=1ms; do
     expect 2 "$seedbed" run entries.yaml --no-out "$promise.$wrong"

@@ -91,8 +91,8 @@ run 1 lose
 says '^  linearizability at '
 run 2 none 'read=GET /kv/other{key}'
 says 'could not begin.*found nothing after a write of 007'
-run 2 none wirte.ok=1
-says 'could not begin: config.wirte is missing'
+run 254 none wirte.ok=1
+grep -q 'config.wirte is missing' stderr || fail "$(cat stderr)"
 
 # Values stay text, in the path and in the body.
 cat >odd.lua <<'END'

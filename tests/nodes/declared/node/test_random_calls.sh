@@ -35,7 +35,7 @@ finds page 'notes.list has other items in pages of # than of #: item # is #, not
 
 with 0 "assert(calls{duration = '1 s'}['notes.unlock'] == 0)"
 with 0 "assert(calls{duration = '3 s', values = {text = {'sesame'}}}['notes.unlock'] > 0)"
-with 1 "calls{tenant = 1}"
-says 'found tenant = ., expected duration'
-with 1 "calls{services = 'bank'}"
-says 'the nodes have no service bank'
+with 254 "calls{tenant = 1}"
+grep -q 'found tenant = 1, expected duration' "$folder/stderr" || fail "the key is not named"
+with 254 "calls{services = 'bank'}"
+grep -q 'the nodes have no service bank' "$folder/stderr" || fail "the service is not named"
