@@ -224,7 +224,7 @@ look(RunBody *work, RunOptions *options, Area *area, GError **error)
     }
 }
 
-/* Compares the repeated run with the first one. If their digests or violations
+/* Compares the repeated run with the first one. If their digests or verdicts
  * differ, adds a violation of `determinism`. The results of the first run
  * count. */
 static int
@@ -236,7 +236,7 @@ compare(RunResult *first, const RunResult *second)
 
     if (first->lost_process || second->lost_process ||
         (digest_equal(first->digest, second->digest) &&
-         first->violation_count == second->violation_count)) {
+         second->violation_count > 0)) {
         return RUN_VIOLATED;
     }
     digest_text(first->digest, was);

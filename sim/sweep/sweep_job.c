@@ -454,8 +454,9 @@ run_again(const SweepJob *job, unsigned at, SweepReply *reply)
         return;
     }
     row->recheck = RESULTS_RECHECK_SAME;
+    /* A failed run may show more violations with another isolation. */
     if (!digest_equal(row->digest, second.digest) ||
-        row->violation_count != second.violation_count ||
+        (row->violation_count > 0) != (second.violation_count > 0) ||
         row->events != second.events) {
         const char *file = second.changed_file[0] != '\0' ? second.changed_file
                                                           : reply->changed_file;

@@ -36,3 +36,7 @@ SHELL_TESTS += %D%/test_metric_rows.sh
 TEST_MODULES += %D%/odd_disk.so
 EXTRA_DIST += %D%/odd_disk.c
 %D%/odd_disk.so: %D%/odd_disk.c
+SHELL_TESTS += %D%/test_equal_digests.sh
+TEST_MODULES += %D%/more_violations.so
+EXTRA_DIST += %D%/more_violations.c
+%D%/more_violations.so: %D%/more_violations.c
