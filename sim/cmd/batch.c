@@ -13,6 +13,7 @@
 #include "sim/cmd/command.h"
 #include "sim/sweep/merge/merge_part.h"
 #include "sim/sweep/sweep_folder.h"
+#include "sim/util/own_files.h"
 #include "sim/util/scratch.h"
 #include "sim/util/whole_dir.h"
 #include "sim/util/whole_file.h"
@@ -316,7 +317,7 @@ set_aside(const Batch *batch, int *lock, GError **error)
                     batch->out, g_strerror(errno));
         return false;
     }
-    command_complain(VERB, "the earlier sweep is kept as %s", kept);
+    own_files_tell(kept);
     *lock = lock_folder(batch, error);
     close(old);
     return *lock >= 0;

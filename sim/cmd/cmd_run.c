@@ -87,7 +87,6 @@ cmd_run(int argc, char **argv)
         return status;
     }
     if (!given.quiet) {
-        command_tell_kept("run", &result);
         key_warning_print("run", &options, options.sets, "", &result);
         if (!options.no_folder) {
             (void)command_warn_files("run", &options, options.sets);

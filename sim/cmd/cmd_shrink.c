@@ -115,9 +115,6 @@ cmd_shrink(int argc, char **argv)
         command_complain("shrink", "%s", error->message);
         return status;
     }
-    if (!quiet) {
-        command_tell_kept("shrink", &result.run);
-    }
     if (json) {
         print_json(&options, &result);
     } else if (!quiet) {

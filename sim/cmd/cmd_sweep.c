@@ -387,12 +387,6 @@ sweep(const SweepGiven *given, const SweepOptions *judged)
     options.user = &view;
     status = sweep_run(&options, &outcome, &error);
     sweep_progress_clear(&view);
-    if (outcome.kept[0] != '\0' && !given->shared.quiet) {
-        command_complain(verb, "the earlier sweep %s, so it is kept as %s",
-                         outcome.kept_other ? "is of another scenario"
-                                            : "also held other files",
-                         outcome.kept);
-    }
     if (status == 0 && !given->shared.quiet && !given->shared.no_out) {
         output_file_warn_build(verb, options.out, given->shared.out != NULL);
     }

@@ -23,6 +23,7 @@
 #include "sim/scenario/scenario_keys.h"
 #include "sim/scenario/scenario_source.h"
 #include "sim/util/arguments.h"
+#include "sim/util/own_files.h"
 #include "sim/util/terminal.h"
 
 #define COMMIT_DIGITS 40u
@@ -46,6 +47,7 @@ heed_quiet(const GOptionEntry *entries)
             (entries->short_name == 'q' ||
              g_str_equal(entries->long_name, "json"))) {
             terminal_quiet = TRUE;
+            own_files_quiet |= entries->short_name == 'q';
         }
     }
 }
@@ -597,20 +599,6 @@ command_warn_files(const char *verb, const RunOptions *options, char **sets)
     }
     scenario_free(scenario);
     return unknown;
-}
-
-void
-command_tell_kept(const char *verb, const RunResult *result)
-{
-    if (result->kept[0] != '\0') {
-        fprintf(stderr,
-                "seedbed %s: the earlier folder %s, so it is kept as %s\n",
-                verb,
-                result->kept_other    ? "is of another scenario"
-                : result->interrupted ? "may have the whole run"
-                                      : "also held other files",
-                result->kept);
-    }
 }
 
 /* In a swarm, other seeds may have other faults. */

@@ -136,9 +136,6 @@ void command_complain(const char *verb, const char *format, ...)
  * true. */
 bool command_warn_files(const char *verb, const RunOptions *options,
                         char **sets);
-/* Prints the new name of an earlier run folder to which somebody had added
- * files. */
-void command_tell_kept(const char *verb, const RunResult *result);
 /* Gives @run the known failures for the scenario at @path. On an error, prints
  * one line and returns false. */
 bool command_read_known(CommandOptions *options, RunOptions *run,

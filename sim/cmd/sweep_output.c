@@ -14,6 +14,7 @@
 #include "sim/sweep/summary/sweep_junit_csv.h"
 #include "sim/util/arguments.h"
 #include "sim/util/mask.h"
+#include "sim/util/own_files.h"
 #include "sim/util/whole_file.h"
 
 static OutputGuard guard_of(const SweepOutput *output, const char *out);
@@ -148,6 +149,7 @@ overwrite(const char *path, const char *text, const char *mode, GError **error)
                     "%s: cannot write: %s", path, g_strerror(errno));
         return false;
     }
+    (void)own_files_note(path, path);
     return true;
 }
 

@@ -442,6 +442,21 @@ follow(const RetestPlan *plan, uint64_t seed, Attempt *attempt)
     return plans->len > 0;
 }
 
+/* The error of a script that stands in its scenario names that file, which may
+ * have been renamed. */
+static bool
+is_as_before(const char *signature, const char *old)
+{
+    g_autoptr(GRegex) name =
+        g_regex_new("[^ ]+\\.ya?ml:#", G_REGEX_RAW, 0, NULL);
+    g_autofree char *one =
+        g_regex_replace_literal(name, signature, -1, 0, "", 0, NULL);
+    g_autofree char *other =
+        g_regex_replace_literal(name, old, -1, 0, "", 0, NULL);
+
+    return signature_alike(one, other, false);
+}
+
 /* Any failure counts. A run without a verdict counts only for the plan's own
  * seed, because a scenario that was shrunk may be too short for others. A fault
  * at a place @nearby may meet other bugs, so there only the old failure counts.
@@ -479,7 +494,7 @@ judge(const RetestPlan *plan, RunOptions *run, bool nearby, Attempt *attempt)
     result->violated += !broken && !nearby && row->verdict == RESULTS_VIOLATED;
     if (plan->unsteady
             ? row->recheck == RESULTS_RECHECK_DIFFERS
-            : signature_alike(row->signature, plan->folder->signature, false) ||
+            : is_as_before(row->signature, plan->folder->signature) ||
                   signature_was(plan->folder->signature, row->signature,
                                 row->violation.message)) {
         result->outcome = RETEST_FAILS;

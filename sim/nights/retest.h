@@ -72,7 +72,7 @@ typedef struct RetestPlan {
     Scenario *today; /* of that file, if it replaces the stored one; or NULL */
     char *settings;  /* a line that says which of them runs; or NULL */
     RetestResult result;
-    bool old_script;   /* its scripts are the copies in its folder */
+    bool old_script;   /* one of its scripts is the copy in its folder */
     bool guided;       /* its faults were aimed */
     bool commands;     /* it has Linux programs */
     bool named;        /* its folder is an operand of the retest */
@@ -103,6 +103,11 @@ bool retest_choose_code(RetestPlan *plan, const RetestOptions *options);
  * @today. If @today lacks a group of nodes, returns false and sets @error. */
 bool retest_today_sets(GStrvBuilder *sets, const Scenario *old,
                        const Scenario *today, GError **error);
+/* Replaces the stored copies among the scripts of @stored, which is the
+ * scenario of @plan, with those of the scenario that made the run. Sets `sets`
+ * and `old_script`. If that scenario is broken, sets @error. */
+void retest_today_scripts(RetestPlan *plan, const Scenario *stored,
+                          GError **error);
 /* Runs @plans, and fills in their results. Shows progress unless @quiet. */
 void retest_run(GArray *plans, const RetestOptions *options, bool quiet);
 /* Returns "passes", "fails" and so on, as in RETEST_FILE. */

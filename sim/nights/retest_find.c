@@ -7,7 +7,6 @@
 #include "sim/nights/retest.h"
 #include "sim/nights/subfolders.h"
 #include "sim/run/capsule.h"
-#include "sim/scenario/scenario_script.h"
 #include "sim/scenario/scenario_source.h"
 #include "sim/util/json_read.h"
 #include "sim/util/json_text.h"
@@ -187,26 +186,6 @@ note_program(RetestPlan *plan, const Scenario *old, const Scenario *scenario)
     return chosen;
 }
 
-/* Returns true if @scenario has scripts, and all are those of @old. */
-static bool
-has_old_script(const Scenario *old, const Scenario *scenario)
-{
-    const ScenarioScript *script;
-    bool has_work = false;
-
-    for (unsigned count = 0;
-         (script = scenario_script_at(scenario, count)) != NULL; count++) {
-        const ScenarioScript *before = scenario_script_at(old, count);
-
-        if (before == NULL || strcmp(before->text, script->text) != 0) {
-            return false;
-        }
-        has_work |= !g_regex_match_simple("^(--@.*\\n)?return\\s*$",
-                                          script->text, G_REGEX_RAW, 0);
-    }
-    return has_work;
-}
-
 /* If the old run used the stored copy in another run folder, its scenario names
  * that copy. The path of the original file then replaces it. */
 bool
@@ -244,9 +223,10 @@ retest_choose_code(RetestPlan *plan, const RetestOptions *options)
         scenario_free(scenario);
         scenario = load(plan, &error);
     }
+    if (scenario != NULL && options->today == NULL && plan->today == NULL) {
+        retest_today_scripts(plan, scenario, &error);
+    }
     if (scenario != NULL) {
-        plan->old_script = options->today == NULL && plan->today == NULL &&
-                           old != NULL && has_old_script(old, scenario);
         plan->commands = scenario->expect.commands;
         plan->guided = scenario->guided;
         chosen = note_program(plan, old, scenario);

@@ -154,8 +154,8 @@ print_programs(FILE *stream, const GArray *plans)
               stream);
     }
     if (old_script) {
-        fputs("  the scripts are the old copies; --program-of SCENARIO runs "
-              "today's\n",
+        fputs("  today's scripts were not found, so the old copies ran; "
+              "--program-of SCENARIO names them\n",
               stream);
     }
 }

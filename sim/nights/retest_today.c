@@ -1,12 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Gives an old plan the code of the scenario that --program-of names. Groups
- * are matched by name, because shrink removes some. */
+/* Gives an old plan the code of the scenario that --program-of names, or the
+ * scripts of the scenario that made it. Groups are matched by name, because
+ * shrink removes some. */
 #include <string.h>
+#include <unistd.h>
 
 #include "nodes/scripts/bundle.h"
 #include "sim/nights/retest.h"
+#include "sim/run/capsule.h"
 #include "sim/scenario/scenario_command.h"
+#include "sim/scenario/scenario_script.h"
 #include "sim/scenario/yaml/yaml_tree.h"
+#include "sim/util/json_read.h"
+#include "sim/util/json_text.h"
 
 /* Adds the --set of @key below @path. @value NULL restores the default. */
 static void
@@ -116,29 +122,50 @@ is_same(const char *old_name, const char *name, bool same_place)
                                             : same_place;
 }
 
+/* Returns the group of @today that is group @i of @old, or NULL. */
+static const ScenarioGroup *
+group_of(const Scenario *old, unsigned i, const Scenario *today)
+{
+    for (unsigned k = 0; k < today->group_count; k++) {
+        if (is_same(old->groups[i].name, today->groups[k].name,
+                    old->group_count == today->group_count && i == k)) {
+            return &today->groups[k];
+        }
+    }
+    return NULL;
+}
+
+/* Like group_of(), for a group of clients with a script or a command. */
+static const ClientGroup *
+clients_of(const Scenario *old, unsigned i, const Scenario *today)
+{
+    const ClientGroup *before = &old->clients[i];
+
+    for (unsigned k = 0; k < today->client_group_count; k++) {
+        const ClientGroup *group = &today->clients[k];
+
+        if (is_same(before->name, group->name,
+                    old->client_group_count == today->client_group_count &&
+                        i == k) &&
+            ((before->script.text != NULL && group->script.text != NULL) ||
+             (before->command.text != NULL && group->command.text != NULL))) {
+            return group;
+        }
+    }
+    return NULL;
+}
+
 static void
 add_clients(GStrvBuilder *sets, const Scenario *old, const Scenario *today)
 {
-    bool as_many = old->client_group_count == today->client_group_count;
-
     for (unsigned i = 0; i < old->client_group_count; i++) {
-        const ClientGroup *before = &old->clients[i];
+        const ClientGroup *group = clients_of(old, i, today);
         g_autofree char *path = g_strdup_printf("clients.%u.", i);
 
-        for (unsigned k = 0; k < today->client_group_count; k++) {
-            const ClientGroup *group = &today->clients[k];
-
-            if (!is_same(before->name, group->name, as_many && i == k)) {
-                continue;
-            }
-            if (before->script.text != NULL && group->script.text != NULL) {
-                add_script(sets, path, &before->script, &group->script);
-                break;
-            }
-            if (before->command.text != NULL && group->command.text != NULL) {
-                add_command(sets, path, &group->command);
-                break;
-            }
+        if (group != NULL && group->script.text != NULL) {
+            add_script(sets, path, &old->clients[i].script, &group->script);
+        } else if (group != NULL) {
+            add_command(sets, path, &group->command);
         }
     }
 }
@@ -147,25 +174,17 @@ bool
 retest_today_sets(GStrvBuilder *sets, const Scenario *old,
                   const Scenario *today, GError **error)
 {
-    bool as_many = old->group_count == today->group_count;
-
     for (unsigned i = 0; i < old->group_count; i++) {
-        const ScenarioGroup *before = &old->groups[i];
-        unsigned k = 0;
+        const ScenarioGroup *group = group_of(old, i, today);
 
-        while (
-            k < today->group_count &&
-            !is_same(before->name, today->groups[k].name, as_many && i == k)) {
-            k++;
-        }
-        if (k == today->group_count) {
+        if (group == NULL) {
             g_set_error(error, YAML_TREE_ERROR, 0,
                         "--program-of: %s: found no group for the plan's %s; "
                         "name its program with --set",
-                        today->path, before->name ?: "nodes");
+                        today->path, old->groups[i].name ?: "nodes");
             return false;
         }
-        add_group(sets, before, &today->groups[k]);
+        add_group(sets, &old->groups[i], group);
     }
     add_clients(sets, old, today);
     if (old->expect.observer.text != NULL &&
@@ -174,4 +193,72 @@ retest_today_sets(GStrvBuilder *sets, const Scenario *old,
                    &today->expect.observer);
     }
     return true;
+}
+
+/* Does nothing if the user has edited or replaced the copy @old. @today is NULL
+ * if the script is gone. */
+static void
+renew_script(RetestPlan *plan, GStrvBuilder *sets, const char *path,
+             const ScenarioScript *old, const ScenarioScript *today)
+{
+    g_autofree char *copy = old->text ? scenario_script_copy_name(old) : NULL;
+
+    if (copy == NULL || !g_str_has_suffix(old->sources[0] ?: "", copy)) {
+        return;
+    }
+    if (today != NULL && today->text != NULL &&
+        !g_str_has_suffix(today->sources[0] ?: "", copy)) {
+        add_script(sets, path, old, today);
+    } else {
+        plan->old_script |= scenario_script_has_work(old);
+    }
+}
+
+void
+retest_today_scripts(RetestPlan *plan, const Scenario *stored, GError **error)
+{
+    g_autoptr(JsonNode) source = json_text_load_in(plan->path, CAPSULE_SCRIPTS);
+    g_auto(GStrv) given = json_read_texts(source, "sets");
+    g_auto(GStrv) files = json_read_texts(source, "files");
+    g_autoptr(GStrvBuilder) sets = g_strv_builder_new();
+    g_autofree char *here = g_get_current_dir();
+    const char *file = json_read_text(source, "file");
+    /* The paths of the old command start in its folder. */
+    bool found =
+        chdir(json_read_text(source, "folder")) == 0 && access(file, F_OK) == 0;
+    Scenario *today =
+        found ? scenario_load(file, (const char *const *)given,
+                              g_strv_length(given), plan->folder->seed, error)
+              : NULL;
+
+    for (char **one = files; *one != NULL; one++) {
+        if (access(*one, F_OK) != 0) {
+            g_clear_error(error);
+        }
+    }
+    g_prefix_error(error,
+                   "today's scripts in %s: ", json_read_text(source, "folder"));
+    for (char **set = plan->sets; *set != NULL; set++) {
+        g_strv_builder_add(sets, *set);
+    }
+    for (unsigned i = 0; i < stored->group_count; i++) {
+        const ScenarioGroup *old = &stored->groups[i];
+        const ScenarioGroup *now = today ? group_of(stored, i, today) : NULL;
+
+        renew_script(plan, sets, old->path, &old->script,
+                     now ? &now->script : NULL);
+    }
+    for (unsigned i = 0; i < stored->client_group_count; i++) {
+        const ClientGroup *now = today ? clients_of(stored, i, today) : NULL;
+        g_autofree char *path = g_strdup_printf("clients.%u.", i);
+
+        renew_script(plan, sets, path, &stored->clients[i].script,
+                     now ? &now->script : NULL);
+    }
+    renew_script(plan, sets, "expect.", &stored->expect.observer,
+                 today ? &today->expect.observer : NULL);
+    (void)!chdir(here);
+    g_strfreev(plan->sets);
+    plan->sets = g_strv_builder_end(sets);
+    scenario_free(today);
 }

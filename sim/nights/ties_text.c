@@ -4,6 +4,7 @@
 #include "sim/scenario/scenario_secrets.h"
 #include "sim/util/json_read.h"
 #include "sim/util/json_text.h"
+#include "sim/util/whole_file.h"
 
 #define TIES_FILE "ties.json"
 #define NUMBERS(X)                                                             \
@@ -38,7 +39,7 @@ ties_save(const RunFolder *folder, const Ties *ties)
     }
     text = json_text(json_builder_end_object(json_builder_end_array(json)));
     text = scenario_secrets_hide(text);
-    (void)g_file_set_contents(path, text, -1, NULL);
+    (void)whole_file_write(path, text, strlen(text), NULL);
 }
 
 bool

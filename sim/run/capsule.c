@@ -7,6 +7,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "nodes/scripts/bundle.h"
 #include "sim/metrics/charts/charts.h"
 #include "sim/report/report.h"
 #include "sim/run/run_files.h"
@@ -39,25 +40,64 @@ static void rename_file(GString *text, const char *from, const char *to);
 static bool write_text(const char *folder, const char *name, const char *text,
                        GError **error);
 
-static bool
-write_source(const RunOptions *options, const char *folder, GError **error)
+/* Returns the CAPSULE_SCRIPTS beside the scenario, or NULL. It no longer
+ * applies if --set names another script; a bundle is only given by a retest. */
+static char *
+inherited_source(const RunOptions *options)
 {
-    YamlTree *tree = g_file_test(options->scenario, G_FILE_TEST_IS_REGULAR)
+    g_autofree char *above = g_path_get_dirname(options->scenario);
+    g_autofree char *path = g_build_filename(above, CAPSULE_SCRIPTS, NULL);
+    g_autofree char *mark = g_build_filename(above, "run.json", NULL);
+    g_autofree char *sets = g_strjoinv("\n", options->sets ?: (char *[]){NULL});
+    char *text = NULL;
+
+    if (g_file_test(mark, G_FILE_TEST_EXISTS) &&
+        !g_regex_match_simple("^[\\w.-]*script(_file)?=(?!.?" BUNDLE_MARK ")",
+                              sets, G_REGEX_RAW | G_REGEX_MULTILINE, 0)) {
+        (void)g_file_get_contents(path, &text, NULL, NULL);
+    }
+    return text;
+}
+
+static bool
+write_source(const RunOptions *options, const Scenario *scenario,
+             const char *folder, GError **error)
+{
+    bool is_file = g_file_test(options->scenario, G_FILE_TEST_IS_REGULAR);
+    YamlTree *tree = is_file && scenario->containers
                          ? yaml_tree_load(options->scenario, NULL)
                          : NULL;
     bool is_compose = tree != NULL && scenario_source_is_compose(tree);
-    JsonBuilder *json = json_builder_begin_object(json_builder_new());
     g_autofree char *here = g_get_current_dir(), *text = NULL;
+    const ScenarioScript *script;
+    bool has_work = false;
+    JsonBuilder *json;
 
     yaml_tree_free(tree);
-    json_text_member(json, "folder", here);
-    json_text_member(json, "file", options->scenario);
-    json_builder_begin_array(json_builder_set_member_name(json, "sets"));
-    for (char **set = options->sets; set != NULL && *set != NULL; set++) {
-        json_builder_add_string_value(json, *set);
+    for (unsigned i = 0; (script = scenario_script_at(scenario, i)); i++) {
+        has_work |= scenario_script_has_work(script);
     }
-    text = json_text(json_builder_end_object(json_builder_end_array(json)));
-    return !is_compose || write_text(folder, CAPSULE_SOURCE, text, error);
+    if (!is_compose && !(is_file && has_work)) {
+        return true;
+    }
+    if (is_compose || (text = inherited_source(options)) == NULL) {
+        json = json_builder_begin_object(json_builder_new());
+        json_text_member(json, "folder", here);
+        json_text_member(json, "file", options->scenario);
+        json_builder_begin_array(json_builder_set_member_name(json, "sets"));
+        for (char **set = options->sets; set != NULL && *set != NULL; set++) {
+            json_builder_add_string_value(json, *set);
+        }
+        json_text_array(json_builder_end_array(json), "files");
+        for (unsigned i = 0; (script = scenario_script_at(scenario, i)); i++) {
+            for (char **file = script->sources; *file != NULL; file++) {
+                json_builder_add_string_value(json, *file);
+            }
+        }
+        text = json_text(json_builder_end_object(json_builder_end_array(json)));
+    }
+    return write_text(folder, is_compose ? CAPSULE_SOURCE : CAPSULE_SCRIPTS,
+                      text, error);
 }
 
 bool
@@ -93,7 +133,7 @@ capsule_write(const RunOptions *options, const Scenario *scenario,
         !write_text(folder, "plan.yaml", plan_yaml->str, error) ||
         (known != NULL &&
          !write_text(folder, KNOWN_FAILURES_FILE, known, error)) ||
-        (scenario->containers && !write_source(options, folder, error)) ||
+        !write_source(options, scenario, folder, error) ||
         !write_groups(scenario, folder, error) ||
         !write_crash(folder, result, error)) {
         return false;
@@ -129,25 +169,6 @@ capsule_write(const RunOptions *options, const Scenario *scenario,
         }
     }
     return good;
-}
-
-/* A scenario may be edited or moved, but another file with another content is
- * another scenario. */
-bool
-capsule_of_other(const char *folder, const RunOptions *options,
-                 const RunResult *result)
-{
-    g_autofree char *ours = g_utf8_make_valid(options->scenario, -1);
-    g_autofree char *our_path = g_canonicalize_filename(ours, NULL);
-    g_autofree char *hash =
-        g_strdup_printf("%016" PRIx64, result->scenario_hash);
-    g_autoptr(JsonNode) run = json_text_load_in(folder, "run.json");
-    /* Folders of older builds have no path. */
-    g_autofree char *path = g_canonicalize_filename(
-        json_read_text_or(run, "scenario_path", "/"), NULL);
-
-    return run != NULL && strcmp(path, our_path) != 0 &&
-           strcmp(json_read_text(run, "scenario_hash"), hash) != 0;
 }
 
 /* Writes the members of the groups that have a name, for pictures and
@@ -354,7 +375,7 @@ capsule_made(const char *name)
         "linearizability.", "story.txt",     "clocks.csv",      "output.txt",
         "groups.csv",       CHARTS_FILE,     HOST_FILES_LIST,   "jobs.csv",
         "tests.jsonl",      "ties.json",     "finding.json",    "tries.json",
-        CAPSULE_SOURCE};
+        CAPSULE_SOURCE,     CAPSULE_SCRIPTS};
 
     for (unsigned i = 0; i < G_N_ELEMENTS(stems); i++) {
         if (g_str_has_prefix(name, stems[i])) {

@@ -9,6 +9,10 @@
 /* Has the `file` of a Compose project, the `sets` with which it was read, and
  * the current `folder`. */
 #define CAPSULE_SOURCE "source.json"
+/* Like CAPSULE_SOURCE, for another scenario that has scripts, and with their
+ * `files`. A run folder that is made from another one, as by `shrink`, gets a
+ * copy. */
+#define CAPSULE_SCRIPTS "scripts.json"
 /* Marks the run folder of a finding of `seedbed test`. */
 #define CAPSULE_FINDING "finding.json"
 
@@ -19,10 +23,6 @@ bool capsule_write(const RunOptions *options, const Scenario *scenario,
                    const char *plan, const char *folder, RunResult *result,
                    GError **error);
 
-/* Returns true if the run in @folder is of another scenario than @result, but
- * their files have similar names and so the same folder. */
-bool capsule_of_other(const char *folder, const RunOptions *options,
-                      const RunResult *result);
 /* Returns the hash of the file @path as capsule_write() computes it, or 0 if it
  * cannot be read. */
 uint64_t capsule_hash(const char *path);

@@ -26,6 +26,7 @@
 #include "sim/scenario/scenario_waits.h"
 #include "sim/util/git_ignore.h"
 #include "sim/util/heap.h"
+#include "sim/util/own_files.h"
 #include "sim/util/pinned_file.h"
 #include "sim/util/real_clock.h"
 #include "sim/util/whole_dir.h"
@@ -35,9 +36,8 @@ static int run_once(const RunOptions *options, RunResult *result,
 static int judge(RunBody *work, char **plan, GError **error);
 static void explain_stall(const RunBody *first);
 static void name_files(GError *error, WholeDir *dir, const char *folder);
-static void keep_other(WholeDir *dir, const RunOptions *options,
-                       RunResult *result);
-static bool made_elsewhere(const char *name);
+static void record(const char *folder, const RunOptions *options,
+                   const RunResult *result);
 
 /* Returns true if an entry for this scenario names a cause and fits the first
  * violation of @result. If @cause is not NULL, it must name that one. */
@@ -174,7 +174,6 @@ run_once(const RunOptions *options, RunResult *result, GError **error)
         if (dir == NULL) {
             goto out;
         }
-        whole_dir_spare(dir, capsule_made, result->kept, sizeof(result->kept));
         work.folder = whole_dir_path(dir);
         git_ignore_folder(work.folder);
         /* Before the run, because a build may replace the files meanwhile. */
@@ -214,9 +213,11 @@ run_once(const RunOptions *options, RunResult *result, GError **error)
             status = RUN_INTERNAL;
             goto out;
         }
-        keep_other(dir, options, result);
         run_files_keep(folder, work.folder);
-        if (!whole_dir_finish(g_steal_pointer(&dir), error)) {
+        record(work.folder, options, result);
+        /* An interrupted run does not replace a whole one. */
+        if (!whole_dir_finish_result(g_steal_pointer(&dir), result->interrupted,
+                                     error)) {
             status = RUN_INTERNAL;
         }
     }
@@ -391,22 +392,19 @@ name_files(GError *error, WholeDir *dir, const char *folder)
     pinned_file_reword(error);
 }
 
-/* Keeps the earlier folder if it is of another scenario. If the user chose it,
- * it may be replaced, but not by an interrupted run. */
+/* Records the files of the new run folder, and its failure. Runs with equal
+ * digests, seeds and signatures have the same failure, whatever their build. */
 static void
-keep_other(WholeDir *dir, const RunOptions *options, RunResult *result)
+record(const char *folder, const RunOptions *options, const RunResult *result)
 {
-    result->kept_other =
-        options->out == NULL && capsule_of_other(result->out, options, result);
-    if (result->kept_other || result->interrupted) {
-        whole_dir_spare(dir, made_elsewhere, result->kept,
-                        sizeof(result->kept));
-    }
-}
+    char digest[DIGEST_TEXT_SIZE], signature[SIGNATURE_SIZE];
+    g_autofree char *failure = g_strdup(options->example_of);
 
-static bool
-made_elsewhere(const char *name)
-{
-    (void)name;
-    return false;
+    if (failure == NULL && result->verdict == RUN_VIOLATED) {
+        digest_text(result->digest, digest);
+        signature_of(result, signature);
+        failure = g_strdup_printf("%s %" PRIu64 " %s", digest, options->seed,
+                                  signature);
+    }
+    own_files_add(folder, folder, (const char *[]){failure, NULL});
 }

@@ -174,6 +174,9 @@ typedef struct RunOptions {
     /* Of several violations, the one with this signature comes first. May be
      * NULL. */
     const char *signature;
+    /* The kind of failure for which the folder is an example, or NULL. Another
+     * example of that kind may replace it. */
+    const char *example_of;
     const KnownFailures *known; /* failures to accept; borrowed; or NULL */
     /* Entries that name a cause accept only this RunStall.needs. NULL: the run
      * tests it first. */
@@ -338,10 +341,6 @@ typedef struct RunResult {
      * the stored_code_sum() of each StoredCodePart, or 0. */
     uint64_t code_sums[2 * SCENARIO_GROUPS_MAX + SCENARIO_PROGRAMS_MAX];
     char out[1024]; /* the run folder, or "" */
-    /* The new path of an earlier run folder to which somebody had added files,
-     * or which is of another scenario; or "". */
-    char kept[1024];
-    bool kept_other; /* it is of another scenario */
     /* For a replay. */
     RunDifference difference;
     unsigned checkpoints_alike;

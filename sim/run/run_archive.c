@@ -13,6 +13,7 @@
 #include "sim/util/build_id.h"
 #include "sim/util/git_ignore.h"
 #include "sim/util/libarchive.h"
+#include "sim/util/own_files.h"
 #include "sim/util/untar.h"
 #include "sim/util/whole_dir.h"
 #include "sim/util/whole_file.h"
@@ -95,7 +96,8 @@ add(Packing *self, const char *path, const char *above)
 
         good = (*above == '\0' && (g_str_equal(one, IMAGES) ||
                                    g_str_equal(one, HOST_FILES_CACHES))) ||
-               add(self, inner, name);
+               g_str_equal(one, CAPSULE_SCRIPTS) ||
+               g_str_equal(one, OWN_FILES_RECORD) || add(self, inner, name);
     }
     return good;
 }

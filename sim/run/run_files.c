@@ -17,6 +17,7 @@
 #include "sim/trace/trace_steps.h"
 #include "sim/util/json_read.h"
 #include "sim/util/json_text.h"
+#include "sim/util/own_files.h"
 
 /* The number of records shown for a failure. */
 #define TAIL_RECORDS 200u
@@ -96,10 +97,11 @@ run_files_move(const RunOptions *options, const char *folder,
         if (standing == RUN_FILES_OTHER ||
             (standing == RUN_FILES_ALIKE && access(to, F_OK) == 0)) {
             (void)g_mkdir_with_parents(apart, 0777); /* rename() reports it */
+            own_files_add(apart, NULL, NULL);
             g_free(to);
             to = g_build_filename(apart, name, NULL);
         }
-        if (rename(from, to) != 0) {
+        if (!own_files_replace(from, to) || rename(from, to) != 0) {
             g_set_error(error, RUN_ERROR, 0, "cannot write %s: %s", to,
                         g_strerror(errno));
             return false;

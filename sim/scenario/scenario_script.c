@@ -472,6 +472,13 @@ scenario_script_at(const Scenario *scenario, unsigned number)
                : NULL;
 }
 
+bool
+scenario_script_has_work(const ScenarioScript *script)
+{
+    return !g_regex_match_simple("^(--@.*\\n)?return\\s*$", script->text,
+                                 G_REGEX_RAW, 0);
+}
+
 char *
 scenario_script_copy_name(const ScenarioScript *script)
 {

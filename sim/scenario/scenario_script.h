@@ -28,6 +28,8 @@ void scenario_script_clear(ScenarioScript *script);
 /* Returns script @number of @scenario, counted from 0, or NULL after the
  * last. */
 ScenarioScript *scenario_script_at(const Scenario *scenario, unsigned number);
+/* Returns false if @script is only `return`, as that of an idle node. */
+bool scenario_script_has_work(const ScenarioScript *script);
 /* Returns the name for a copy of the bundle in a run folder. It contains the
  * hash of the text. The caller owns it. */
 char *scenario_script_copy_name(const ScenarioScript *script);

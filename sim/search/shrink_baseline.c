@@ -8,6 +8,7 @@
 #include "sim/util/pool.h"
 #include "sim/util/shell_word.h"
 #include "sim/util/whole_dir.h"
+#include "sim/util/whole_file.h"
 
 static void run_without_faults(void *data, GByteArray *reply);
 
@@ -68,7 +69,7 @@ run_without_faults(void *data, GByteArray *reply)
         !result->interrupted) {
         /* The file is missing if nothing was printed. */
         (void)g_file_get_contents(output, &text, &size, NULL);
-        if (g_file_set_contents(kept, text ?: "", (gssize)size, NULL)) {
+        if (whole_file_write(kept, text ?: "", size, NULL)) {
             (void)report_write(out, replay, NULL);
         }
     }

@@ -9,6 +9,7 @@
 #include "sim/search/why_private.h"
 #include "sim/util/git_ignore.h"
 #include "sim/util/json_text.h"
+#include "sim/util/own_files.h"
 #include "sim/util/whole_dir.h"
 
 static const char *const needs[] = {"needed", "unclear", "rare", "later"};
@@ -35,6 +36,8 @@ failure_odds_write(const OddsOptions *options, const char *path,
                    OddsResult *result, GError **error)
 {
     WholeDir *dir = whole_dir_new(path, "why.json", error);
+    g_autofree char *failure =
+        g_strdup_printf("why %" PRIu64 " %s", result->seed, result->signature);
     const char *partial;
     bool good;
 
@@ -76,7 +79,8 @@ failure_odds_write(const OddsOptions *options, const char *path,
         whole_dir_free(dir);
         return false;
     }
-    return whole_dir_finish(dir, error);
+    own_files_add(partial, partial, (const char *[]){failure, NULL});
+    return whole_dir_finish_result(dir, false, error);
 }
 
 /* Takes @text. */

@@ -71,8 +71,6 @@ sweep_run(const SweepOptions *options, SweepOutcome *outcome, GError **error)
     if (sweep.status == 0) {
         bool complete = false;
 
-        g_strlcpy(outcome->kept, sweep.folder.kept, sizeof(outcome->kept));
-        outcome->kept_other = sweep.folder.kept_other;
         run_all(&sweep);
         if (sweep.error != NULL) {
             g_propagate_error(error, g_steal_pointer(&sweep.error));

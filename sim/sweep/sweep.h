@@ -88,9 +88,7 @@ typedef struct SweepOutcome {
     bool fail_fast;           /* stopped after enough failures */
     uint64_t wall_ns, cpu_ns; /* of this sweep */
     unsigned jobs;
-    char kept[1024];    /* the new path of the earlier sweep, or "" */
     const Merge *merge; /* borrowed; NULL unless the runs come from parts */
-    bool kept_other;    /* `kept` is of another scenario */
 } SweepOutcome;
 
 /* Runs a sweep. Returns 0 if all runs are in the database, whatever their

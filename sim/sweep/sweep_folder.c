@@ -13,13 +13,13 @@
 
 #include "nodes/hash.h"
 #include "nodes/host/stamp.h"
-#include "sim/run/capsule.h"
 #include "sim/scenario/yaml/yaml_tree.h"
 #include "sim/sweep/database/results_known.h"
 #include "sim/sweep/database/results_private.h"
 #include "sim/sweep/database/sweep_conditions.h"
 #include "sim/util/build_id.h"
 #include "sim/util/mask.h"
+#include "sim/util/own_files.h"
 #include "sim/util/scratch.h"
 #include "sim/util/whole_dir.h"
 
@@ -45,10 +45,9 @@ static bool compare(Results *results, const SweepWork *work, bool live,
                     bool *defined, GError **error);
 static bool is_finished(Results *results, bool *finished, GError **error);
 static int set_aside(const char *folder, char **aside, GError **error);
-static void let_go(SweepFolder *folder, const SweepWork *work, char *aside);
-static bool is_other(const char *folder, const SweepWork *work);
+static void let_go(SweepFolder *folder, char *aside);
+static void settle_earlier(SweepFolder *folder);
 static void put_back(SweepFolder *folder, char *aside);
-static bool worked_in(const char *folder, const char *name);
 static GArray *definitions(const SweepWork *work);
 static void clear_definition(void *definition);
 static char *variants_text(const SweepOptions *options);
@@ -64,8 +63,10 @@ static bool note_timed_shard(Results *results, const SweepOptions *options,
 int
 sweep_folder_enter(SweepFolder *folder, const SweepWork *work, GError **error)
 {
-    int status = enter(folder, work, error);
+    int status;
 
+    folder->path = work->options->out;
+    status = enter(folder, work, error);
     if (status == 0) {
         bool live = results_owner_others(folder->owner);
 
@@ -82,6 +83,7 @@ sweep_folder_enter(SweepFolder *folder, const SweepWork *work, GError **error)
     if (status != 0) {
         results_close(g_steal_pointer(&folder->results));
         results_owner_free(g_steal_pointer(&folder->owner));
+        settle_earlier(folder);
     }
     return status;
 }
@@ -133,7 +135,7 @@ enter(SweepFolder *folder, const SweepWork *work, GError **error)
         if (!g_file_test(path, G_FILE_TEST_EXISTS)) {
             status = begin(folder, work, error);
             if (status == 0) {
-                let_go(folder, work, aside);
+                let_go(folder, aside);
             } else {
                 put_back(folder, aside);
             }
@@ -148,7 +150,7 @@ enter(SweepFolder *folder, const SweepWork *work, GError **error)
             }
             if (live || options->resume || aside != NULL ||
                 options->shards > 1) {
-                let_go(folder, work, aside);
+                let_go(folder, aside);
                 return join(folder, work, live, error);
             }
             if (!is_finished(folder->results, &finished, error)) {
@@ -309,71 +311,38 @@ set_aside(const char *folder, char **aside, GError **error)
     return 0;
 }
 
-/* Returns true if @folder has an entry that no verb writes into a sweep. */
-static bool
-has_other_files(const char *folder)
-{
-    static const char own[] =
-        "^(results\\..*|summary\\.json|report\\..*|\\.gitignore|"
-        "failures|findings|storm|.*\\.(partial|xml|csv|svg|png))$";
-    g_autoptr(GDir) entries = g_dir_open(folder, 0, NULL);
-    const char *name = NULL;
-
-    while (entries != NULL && (name = g_dir_read_name(entries)) != NULL &&
-           g_regex_match_simple(own, name, G_REGEX_RAW, 0)) {
-    }
-    return name != NULL;
-}
-
-/* Removes the old folder. Keeps it if a user added something, such as the
- * result of `seedbed shrink`, or if another scenario has the same name. */
+/* Takes @aside, which may be NULL. Removes that old folder if it has nothing
+ * to lose, and otherwise gives it a number. */
 static void
-let_go(SweepFolder *folder, const SweepWork *work, char *aside)
+let_go(SweepFolder *folder, char *aside)
 {
-    bool other = aside != NULL && is_other(aside, work);
-    bool added = aside != NULL && has_other_files(aside);
+    g_autofree char *path =
+        aside != NULL ? g_strndup(aside, strlen(aside) - strlen(OLD)) : NULL;
 
-    if (other || added ||
-        (aside != NULL && (worked_in(aside, "failures") ||
-                           worked_in(aside, SWEEP_FINDINGS_FOLDER)))) {
-        g_autofree char *plain = g_strdup(aside);
-        g_autofree char *kept = NULL;
-
-        plain[strlen(plain) - strlen(OLD)] = '\0';
+    if (aside != NULL && own_files_must_stay(aside, path, path)) {
         /* If it cannot get its numbered name, it keeps this one. */
-        kept = whole_dir_number(aside, plain);
-        folder->kept_other = other;
-        if (other || added) {
-            g_strlcpy(folder->kept, kept != NULL ? kept : aside,
-                      sizeof(folder->kept));
-        }
+        folder->earlier = whole_dir_number(aside, path) ?: g_strdup(aside);
         g_free(aside);
     } else {
         scratch_free(aside);
     }
 }
 
-/* Returns true if @folder, which the user did not choose, has the sweep of
- * another scenario: another file with another content. */
-static bool
-is_other(const char *folder, const SweepWork *work)
+/* Only at the end is it known whether the old failures have come again. */
+static void
+settle_earlier(SweepFolder *folder)
 {
-    const RunOptions *run = work->options->run;
-    g_autofree char *path = g_build_filename(folder, RESULTS_FILE, NULL);
-    g_autofree char *ours = g_canonicalize_filename(run->scenario, NULL);
-    g_autofree char *our_hash = hash_scenario(work);
-    g_autofree char *there = NULL, *hash = NULL, *theirs = NULL;
-    Results *results =
-        run->out == NULL ? results_open(path, false, NULL) : NULL;
+    g_autofree char *earlier = g_steal_pointer(&folder->earlier);
+    g_autofree char *path =
+        earlier != NULL
+            ? g_strndup(earlier, (size_t)(strrchr(earlier, '.') - earlier))
+            : NULL;
 
-    if (results != NULL &&
-        results_value(results, "scenario_path", &there, NULL) &&
-        results_value(results, "scenario_hash", &hash, NULL) && there != NULL) {
-        theirs = g_canonicalize_filename(there, NULL);
+    if (earlier != NULL && own_files_must_stay(earlier, path, path)) {
+        own_files_tell(earlier);
+    } else {
+        scratch_free(g_steal_pointer(&earlier));
     }
-    results_close(results);
-    return theirs != NULL && strcmp(theirs, ours) != 0 &&
-           g_strcmp0(hash, our_hash) != 0;
 }
 
 /* Gives the old folder its name back, because the new sweep could not begin.
@@ -393,25 +362,30 @@ put_back(SweepFolder *folder, char *aside)
     }
 }
 
-/* Returns true if a run folder below @name has files that no run writes. */
-static bool
-worked_in(const char *folder, const char *name)
+void
+sweep_folder_close(const char *folder, Results *results)
 {
-    g_autofree char *failures = g_build_filename(folder, name, NULL);
-    g_autoptr(GDir) kinds = g_dir_open(failures, 0, NULL);
-    const char *kind, *file;
-    bool found = false;
+    g_autofree char *path = g_build_filename(folder, RESULTS_FILE, NULL);
+    g_autoptr(GPtrArray) failures = g_ptr_array_new_with_free_func(g_free);
+    sqlite3_stmt *rows;
+    bool good;
 
-    while (kinds != NULL && !found && (kind = g_dir_read_name(kinds)) != NULL) {
-        g_autofree char *capsule = g_build_filename(failures, kind, NULL);
-        g_autoptr(GDir) files = g_dir_open(capsule, 0, NULL);
-
-        while (files != NULL && !found &&
-               (file = g_dir_read_name(files)) != NULL) {
-            found = !capsule_made(file);
-        }
+    if (results == NULL) {
+        return;
     }
-    return found;
+    rows = results_prepare(
+        results,
+        "SELECT format('%d %d %s %s', variant, seed, digest, signature)"
+        "  FROM runs WHERE verdict IN ('violated', 'error')"
+        "  UNION SELECT kind FROM try_symptoms WHERE level = 'bug'",
+        NULL);
+    while (rows != NULL && sqlite3_step(rows) == SQLITE_ROW) {
+        g_ptr_array_add(failures, g_strdup(results_column(rows, 0)));
+    }
+    g_ptr_array_add(failures, NULL);
+    good = rows != NULL && results_end(results, rows, NULL);
+    results_close(results);
+    own_files_add(folder, good ? path : NULL, (const char **)failures->pdata);
 }
 
 bool
@@ -643,7 +617,8 @@ sweep_folder_leave(SweepFolder *folder, bool shard_finished, bool finished,
         (!finished ||
          results_set_value(folder->results, "finished", "yes", error));
 
-    results_close(g_steal_pointer(&folder->results));
+    sweep_folder_close(folder->path, g_steal_pointer(&folder->results));
     results_owner_free(g_steal_pointer(&folder->owner));
+    settle_earlier(folder);
     return good;
 }

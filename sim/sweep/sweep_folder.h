@@ -10,9 +10,9 @@
 typedef struct SweepFolder {
     ResultsOwner *owner;
     Results *results;
-    uint64_t number; /* see results_owner_enter() */
-    char kept[1024]; /* see SweepOutcome */
-    bool kept_other; /* as in SweepOutcome */
+    uint64_t number;  /* see results_owner_enter() */
+    const char *path; /* borrowed */
+    char *earlier;    /* the new path of the sweep that it replaces, or NULL */
 } SweepFolder;
 
 /* Enters SweepOptions.out. A finished sweep is replaced, an unfinished one only
@@ -24,9 +24,13 @@ int sweep_folder_enter(SweepFolder *folder, const SweepWork *work,
  * Otherwise returns false and sets @error. */
 bool sweep_folder_fits(const SweepWork *work, GError **error);
 /* Notes whether this shard is done and whether all shards are, and leaves the
- * folder. On an error, returns false and sets @error. */
+ * folder. Removes the earlier sweep if this one has repeated its failures. On
+ * an error, returns false and sets @error. */
 bool sweep_folder_leave(SweepFolder *folder, bool shard_finished, bool finished,
                         GError **error);
+/* Closes @results, the database of @folder. Adds it and its failures to the
+ * record (own_files.h). @results may be NULL. */
+void sweep_folder_close(const char *folder, Results *results);
 /* Returns true if @folder holds files but no sweep. Nothing may be written
  * there, because the user has probably named the wrong folder. */
 bool sweep_folder_is_strange(const char *folder);

@@ -170,6 +170,8 @@ run_one(const SweepJob *job, unsigned at, SweepReply *reply, GByteArray *tail)
     options.no_folder = job->capsule == NULL;
     options.out = job->capsule;
     options.signature = signature;
+    options.example_of =
+        signature != NULL && signature[0] != '\0' ? job->signature : NULL;
     options.explains = job->signature != NULL;
     options.plan_given = job->without_faults ? &no_faults : NULL;
     reply->began = real_clock_date();

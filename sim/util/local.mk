@@ -17,6 +17,7 @@ libsim_a_SOURCES += %D%/list_table.c %D%/list_table.h
 libsim_a_SOURCES += %D%/mask.c %D%/mask.h
 libsim_a_SOURCES += %D%/network_fs.c %D%/network_fs.h
 libsim_a_SOURCES += %D%/one_line.c %D%/one_line.h
+libsim_a_SOURCES += %D%/own_files.c %D%/own_files.h
 libsim_a_SOURCES += %D%/pinned_file.c %D%/pinned_file.h
 libsim_a_SOURCES += %D%/pinned_names.c %D%/pinned_names.h
 libsim_a_SOURCES += %D%/pool.c %D%/pool.h
@@ -34,6 +35,7 @@ libsim_a_SOURCES += %D%/whole_file.c %D%/whole_file.h
 # They deal with the real machine.
 HOST_FILES += %D%/backtrace
 HOST_FILES += %D%/build_id
+HOST_FILES += %D%/own_files
 HOST_FILES += %D%/pinned_file
 HOST_FILES += %D%/pinned_names
 HOST_FILES += %D%/pool

@@ -19,6 +19,7 @@
 #include <unistd.h>
 
 #include "sim/util/git_ignore.h"
+#include "sim/util/own_files.h"
 #include "sim/util/scratch.h"
 
 #define ATTEMPTS 100u
@@ -28,9 +29,6 @@ struct WholeDir {
     char *above;   /* the nearest folder above it that existed before */
     char *partial; /* the incomplete folder */
     int lock;      /* of the partial folder; -1: none yet */
-    bool (*made)(const char *name); /* NULL: the earlier folder is removed */
-    char *where;                    /* argument of whole_dir_spare() */
-    size_t where_size;
 };
 
 static char *resolve(const char *path);
@@ -39,7 +37,6 @@ static bool make_partial(WholeDir *dir, GError **error);
 static void clean(const char *path);
 static bool is_ours(const char *entry, const char *base, const char *suffix);
 static int lock_dir(const char *path);
-static bool worked_in(const WholeDir *dir);
 static bool take_number(WholeDir *dir);
 static bool rename_new(const char *from, const char *to);
 static bool swap(WholeDir *dir);
@@ -62,15 +59,19 @@ existing(const char *path)
     return above;
 }
 
-/* Returns true if the folder @path has at most Seedbed's own .gitignore. */
+/* Returns true if the folder @path has at most Seedbed's hidden files. */
 static bool
 is_empty(const char *path)
 {
     g_autoptr(GDir) entries = g_dir_open(path, 0, NULL);
+    const char *name = "";
 
-    return entries != NULL &&
-           (!g_dir_read_name(entries) ||
-            (!g_dir_read_name(entries) && git_ignore_is_own(path, "")));
+    while (
+        entries != NULL && (name = g_dir_read_name(entries)) != NULL &&
+        (g_str_equal(name, OWN_FILES_RECORD) ||
+         (g_str_equal(name, GIT_IGNORE_FILE) && git_ignore_is_own(path, "")))) {
+    }
+    return name == NULL;
 }
 
 /* Removes the folders that were made for @dir, as long as they are empty. */
@@ -136,29 +137,35 @@ whole_dir_path(const WholeDir *dir)
     return dir->partial;
 }
 
-void
-whole_dir_spare(WholeDir *dir, bool (*made)(const char *name), char *where,
-                size_t size)
+static bool
+finish(WholeDir *dir, bool spare, GError **error)
 {
-    dir->made = made;
-    dir->where = where;
-    dir->where_size = size;
-}
-
-bool
-whole_dir_finish(WholeDir *dir, GError **error)
-{
-    bool spare = worked_in(dir);
     bool good = (!spare || take_number(dir)) && swap(dir);
 
     if (!good) {
         set_error(error, dir->path, "cannot put the folder in place");
     } else if (spare) {
-        g_strlcpy(dir->where, dir->partial, dir->where_size);
+        own_files_tell(dir->partial);
         g_clear_pointer(&dir->partial, g_free); /* the old folder stays */
     }
     whole_dir_free(dir); /* removes the old folder, or a refused one */
     return good;
+}
+
+bool
+whole_dir_finish(WholeDir *dir, GError **error)
+{
+    return finish(dir, false, error);
+}
+
+bool
+whole_dir_finish_result(WholeDir *dir, bool keeps, GError **error)
+{
+    return finish(dir,
+                  keeps
+                      ? access(dir->path, F_OK) == 0 && !is_empty(dir->path)
+                      : own_files_must_stay(dir->path, dir->partial, dir->path),
+                  error);
 }
 
 /* Returns @path without slashes at its end. If it exists, symbolic links are
@@ -292,21 +299,6 @@ lock_dir(const char *path)
         return -1;
     }
     return lock;
-}
-
-static bool
-worked_in(const WholeDir *dir)
-{
-    g_autoptr(GDir) entries =
-        dir->made != NULL ? g_dir_open(dir->path, 0, NULL) : NULL;
-    const char *entry;
-    bool found = false;
-
-    while (entries != NULL && !found &&
-           (entry = g_dir_read_name(entries)) != NULL) {
-        found = !dir->made(entry);
-    }
-    return found;
 }
 
 /* Renames the new folder to the name that the old one will get, and then swaps

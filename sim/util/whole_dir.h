@@ -26,15 +26,12 @@ WholeDir *whole_dir_new(const char *path, const char *marker, GError **error);
 bool whole_dir_possible(const char *path, const char *marker, GError **error);
 /* Returns the folder to write into. Borrowed. */
 const char *whole_dir_path(const WholeDir *dir);
-/* Keeps the earlier folder if somebody has added files to it, that is, files
- * whose names @made does not know. It is then renamed to NAME.~1~, NAME.~2~,
- * ..., and the new name is written to @where, which has @size bytes and is
- * borrowed until whole_dir_finish(). */
-void whole_dir_spare(WholeDir *dir, bool (*made)(const char *name), char *where,
-                     size_t size);
 /* Moves the folder to its place and frees @dir. On an error, returns false and
  * sets @error; the path has not changed, and the new folder is removed. */
 bool whole_dir_finish(WholeDir *dir, GError **error);
+/* Like whole_dir_finish(), but renames the earlier folder instead of removing
+ * it if own_files_must_stay() says so, or if @keeps is true. */
+bool whole_dir_finish_result(WholeDir *dir, bool keeps, GError **error);
 /* Renames the folder @from to the first free name of @path.~1~, @path.~2~, ...
  * Returns the new name, which the caller owns. On an error, returns NULL and
  * sets errno. */

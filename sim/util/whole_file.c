@@ -8,6 +8,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "sim/util/own_files.h"
+
 #define PARTIAL ".%ld.partial"
 
 struct WholeFile {
@@ -107,8 +109,9 @@ whole_file_finish(WholeFile *file, GError **error)
 
     bad = fclose(file->stream) != 0 || bad;
     file->stream = NULL;
-    bad = bad ||
-          (file->partial != NULL && rename(file->partial, file->path) != 0);
+    bad = bad || (file->partial != NULL &&
+                  (!own_files_replace(file->partial, file->path) ||
+                   rename(file->partial, file->path) != 0));
     if (bad) {
         int reason = errno;
 

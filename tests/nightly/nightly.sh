@@ -19,7 +19,8 @@
 #             further time, see REPEAT
 #   RESULTS   the folder for the results (default: ./nightly)
 #   KEEP      how many nights with results to keep (default: 14); a million seeds
-#             take about half a gigabyte
+#             take about half a gigabyte. Older nights with your own files move to
+#             RESULTS/old; so do those with failures, unless KEEP is set
 #   SEED      the first seed: a number or a commit hash (default: the date)
 #   OPTIONS   further options of `seedbed sweep`, such as "--jobs 4";
 #             --set, --bug and --jobs also apply to the old plans
@@ -303,6 +304,24 @@ has_results() {
     return 1
 }
 
+# Prints a line for each file of the night $1, with a sum of its content.
+files_of() {
+    (cd "$1" && find . -type f ! -name .files ! -name unreported -exec cksum {} + &&
+        find . ! -type f ! -type d)
+}
+
+# Removes the night $1. Moves it aside instead if it has files that are not in its
+# record, or failures that the user has not given up by setting KEEP.
+drop_night() {
+    if [ -e "$1/.files" ] && ! files_of "$1" | grep -aqvxFf "$1/.files" &&
+        { [ -n "${KEEP:-}" ] ||
+            ! find "$1" -mindepth 3 -maxdepth 3 -path "*/failures/*" -printf '%P\n' | grep -qv '^canary/'; }; then
+        rm -rf "$1"
+    elif mkdir -p "$results/old" && mv -T --backup=numbered "$1" "$results/old/${1##*/}"; then
+        echo "nightly: the earlier night is kept as $results/old/${1##*/}" || true
+    fi
+}
+
 # Keeps the last $1 nights with results, and at most $1 others between them.
 # Nights sort by their names.
 keep_nights() {
@@ -310,12 +329,12 @@ keep_nights() {
     find "$results/" -mindepth 1 -maxdepth 1 -type d -name '????-??-??T*Z' |
         sort -r | while IFS= read -r old; do
         if [ $good -ge "$1" ]; then
-            rm -rf "$old"
+            drop_night "$old"
         elif has_results "$old"; then
             good=$((good + 1))
         else
             bad=$((bad + 1))
-            [ $bad -le "$1" ] || rm -rf "$old"
+            [ $bad -le "$1" ] || drop_night "$old"
         fi
     done
 }
@@ -400,7 +419,7 @@ if [ -n "$stopped" ]; then
 fi
 
 # `cp -L` turns the link into a copy of a night.
-[ -L "$results/last" ] || [ ! -d "$results/last/canary" ] || rm -rf "$results/last"
+[ -L "$results/last" ] || [ ! -d "$results/last/canary" ] || drop_night "$results/last"
 ln -sfnT "$night" "$results/last" || true
 # The trend compares with the last night that was reported, so that one must stay.
 keep_nights $(((keep > 2 ? keep : 2) + killed))
@@ -411,6 +430,7 @@ news=$("$seedbed" trend "$results" --news) || status=$?
 [ $status -le $worst ] || worst=$status
 [ -z "$news$unexplained" ] || [ ! -s "$results/.new" ] || explain_new "$@"
 [ -n "$stopped" ] || rm -f "$results/.new"
+files_of "$results/$night" >"$results/$night/.files" || true
 # The news may have commands that name a killed night.
 keep_nights $((keep + killed))
 exit $worst

@@ -50,6 +50,7 @@ says '^  new in raft \(bad.yaml\), [0-9]+ of [0-9]+ runs$'
 says " replay $folder/nights/[^/]*Z/bad/failures/"
 says '^shrunk: raft, seed '
 says '^  To make it fail: run it without faults'
+rm -r "nights/$first/bad"
 export SHRINK=off
 says '^    new, [1-9][0-9]* seeds, first seed [0-9]+'
 second=$(readlink nights/last)
@@ -220,3 +221,19 @@ expect 254 sh "$nightly" one/ring.yaml two/ring.yaml
 complains "nightly: two/ring.yaml: the name 'ring' is taken; rename the file"
 expect 0 sh "$nightly" --help
 says '^  KEEP '
+
+# Old nights with failures or with the user's files move aside. Others go.
+export RESULTS=aside
+{ cat good.yaml; echo 'expect: {elections: "500.."}'; } >broken.yaml
+sed 's/KEEP:-14/KEEP:-1/' "$nightly" >short.sh
+expect 1 sh short.sh broken.yaml
+failed=$(readlink aside/last)
+rm -r aside/plans
+expect 0 sh short.sh good.yaml
+says "^nightly: the earlier night is kept as aside/old/$failed\$"
+noted=$(readlink aside/last)
+echo mine >>aside/last/good.txt
+for _ in 1 2; do
+    expect 0 env KEEP=1 sh "$nightly" good.yaml
+done
+[ "$(cd aside/old && echo *)" = "$failed $noted" ] || fail "old nights: $(ls aside/old)"

@@ -6,6 +6,7 @@
 #include "sim/seedbed_test/tries/tries.h"
 #include "sim/util/mask.h"
 #include "sim/util/shell_word.h"
+#include "sim/util/whole_file.h"
 
 static int
 write_test(const SweepOutput *output, const char *out,
@@ -29,7 +30,8 @@ write_test(const SweepOutput *output, const char *out,
         g_autofree char *path =
             g_build_filename(one->path, TRIES_RECORD_FILE, NULL);
 
-        good = text == NULL || g_file_set_contents(path, text, -1, error);
+        good =
+            text == NULL || whole_file_write(path, text, strlen(text), error);
     }
     if (findings != NULL && output->json) {
         puts(json);

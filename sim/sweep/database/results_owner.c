@@ -12,6 +12,7 @@
 #include "sim/sweep/database/results_private.h"
 #include "sim/util/git_ignore.h"
 #include "sim/util/mask.h"
+#include "sim/util/own_files.h"
 
 #define GATE 0
 
@@ -52,6 +53,7 @@ results_owner_new(const char *folder, GError **error)
     } while (!results_owner_has_folder(owner));
     mask_protect(folder);
     git_ignore_folder(folder);
+    own_files_add(folder, owner->path, NULL);
     return owner;
 }
 

@@ -189,7 +189,7 @@ merge_run(Merge *merge, const char *into, GError **error)
     if (target != NULL && read_target(merge, target, into, error)) {
         status = write_target(merge, target, into, error) ? 0 : RUN_INTERNAL;
     }
-    results_close(target);
+    sweep_folder_close(into, target);
     results_owner_free(owner);
     return status;
 }

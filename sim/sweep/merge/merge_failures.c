@@ -8,10 +8,10 @@
 
 #include "nodes/tables/json_tokens.h"
 #include "sim/report/report.h"
-#include "sim/run/capsule.h"
 #include "sim/sweep/database/results_symptoms.h"
 #include "sim/sweep/merge/merge_private.h"
 #include "sim/util/json_text.h"
+#include "sim/util/own_files.h"
 #include "sim/util/shell_word.h"
 #include "sim/util/whole_dir.h"
 #include "sim/util/whole_file.h"
@@ -169,11 +169,14 @@ replace_folder(const char *from, const char *to, GError **error)
 {
     g_autofree char *mark = g_build_filename(to, "run.json", NULL);
     WholeDir *dir;
-    char kept[1];
 
     if (g_file_test(to, G_FILE_TEST_IS_DIR) &&
         !g_file_test(mark, G_FILE_TEST_EXISTS)) {
-        g_free(whole_dir_number(to, to));
+        g_autofree char *kept = whole_dir_number(to, to);
+
+        if (kept != NULL) {
+            own_files_tell(kept);
+        }
     }
     dir = whole_dir_new(to, "run.json", error);
     if (dir == NULL || !copy_entries(from, whole_dir_path(dir), error) ||
@@ -181,8 +184,7 @@ replace_folder(const char *from, const char *to, GError **error)
         whole_dir_free(dir);
         return false;
     }
-    whole_dir_spare(dir, capsule_made, kept, sizeof(kept));
-    return whole_dir_finish(dir, error);
+    return whole_dir_finish_result(dir, false, error);
 }
 
 /* Makes the run folder @copy, which will be called @name, replay itself and not

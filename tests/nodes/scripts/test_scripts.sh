@@ -156,7 +156,7 @@ echo 'error("old")' >node.lua
 groups '' false 'now() < 9'
 expect 1 "$seedbed" run today.yaml --out old
 expect 1 "$seedbed" retest old --repeat 1
-says 'the scripts are the old copies'
+says_not 'old copies'
 echo 'return' >node.lua
 groups '{name: a, count: 1, script: "error()"},' true false
 expect 1 "$seedbed" retest old --repeat 1 --program-of today.yaml

@@ -4,6 +4,7 @@ SHELL_TESTS += %D%/test_cli.sh
 SLOW_TESTS += %D%/test_manual.sh
 SLOW_TESTS += %D%/test_paths.sh
 SHELL_TESTS += %D%/test_reference.sh
+SHELL_TESTS += %D%/test_results_stay.sh
 SHELL_TESTS += %D%/test_verify.sh
 SLOW_TESTS += %D%/test_verify_workers.sh
 SHELL_TESTS += %D%/test_sbatch.sh

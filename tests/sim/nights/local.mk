@@ -8,3 +8,4 @@ SLOW_TESTS += %D%/test_ties.sh
 SLOW_TESTS += %D%/test_trend.sh
 SLOW_TESTS += %D%/test_trend_alerts.sh
 SLOW_TESTS += %D%/test_trend_stalls.sh %D%/test_trend_history.sh
+SHELL_TESTS += %D%/test_retest_scripts.sh

@@ -76,7 +76,7 @@ cmp -s smallest/plan.yaml cut/shrunk/plan.yaml || fail "stopped: another plan"
 
 # The same run again is no reason to lose it.
 expect 1 "$seedbed" run cut.yaml --seed 3 --out cut
-grep -q "^seedbed run: the earlier folder also held other files, so it is kept as .*/cut.~1~\$" \
+grep -q "^seedbed run: the earlier folder is kept as .*/cut.~1~\$" \
     stderr || fail "does not say where it went: $(cat stderr)"
 [ -f cut.~1~/shrunk/run.json ] || fail "what was shrunk is lost"
 rm -r cut

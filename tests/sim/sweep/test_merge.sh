@@ -119,7 +119,7 @@ cp own.so "failed/$capsule/more/program"
 ln -s program "failed/$capsule/more/link"
 touch "failed/$capsule/more/empty"
 expect 1 "$seedbed" merge copied failed
-diff -r -x report.html -I '^  "replay" : ' -I '^  "out" : ' \
+diff -r -x .seedbed-files -x report.html -I '^  "replay" : ' -I '^  "out" : ' \
     "failed/$capsule" "copied/$capsule" || fail "the run folders differ"
 for file in run.json report.html; do
     grep -q "replay .*copied/$capsule" "copied/$capsule/$file" &&

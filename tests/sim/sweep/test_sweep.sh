@@ -184,7 +184,7 @@ got=0
 [ "$got" -eq 255 ] || fail "a file cannot grow: exit code $got"
 [ "$(wc -l <stderr)" -eq 1 ] || fail "not one line: $(cat stderr)"
 diff -r kept garbage || fail "the earlier sweep is lost"
-[ "$(echo garbage*)" = garbage ] || fail "left over: $(echo garbage*)"
+[ "$(echo garbage*)" = "garbage garbage.~1~" ] || fail "left over: $(echo garbage*)"
 
 # Wrong options: one line, 254.
 wrong() {
@@ -297,37 +297,11 @@ expect 254 "$seedbed" sweep "$chaos" --seeds 1..2 --out early --since nothing
 complains "seedbed sweep: --since: nothing: unable to open database file"
 [ ! -e early ] || fail "--since is looked at too late"
 
-# Two scenarios may have one name. Neither replaces what the other wrote, but
-# an edited or moved scenario is still the same one.
-mkdir alike alike/moved
-(
-    cd alike
-    printf 'duration: 10 ms\nclients: []\n' >größe.yaml
-    printf 'duration: 20 ms\nclients: []\n' >grüße.yaml
-    expect 0 "$seedbed" run größe.yaml --seed 1 --set 'duration=30 ms'
-    expect 0 "$seedbed" run "$PWD/größe.yaml" --seed 1
-    mv größe.yaml moved/größe.yaml
-    expect 0 "$seedbed" run moved/größe.yaml --seed 1
-    [ ! -e out/gr____e/1.~1~ ] || fail "a scenario is another one than itself"
-    expect 0 "$seedbed" run grüße.yaml --seed 1
-    grep -qx 'seedbed run: the earlier folder is of another scenario, so it is kept as .*/gr____e/1.~1~' \
-        "$folder/stderr" || fail "run: $(cat "$folder/stderr")"
-    grep -q '10 ms' out/gr____e/1.~1~/scenario.yaml || fail "kept another run"
-
-    expect 0 "$seedbed" sweep moved/größe.yaml --seeds 1..2
-    expect 0 "$seedbed" sweep moved/größe.yaml --seeds 1..3
-    [ ! -e out/gr____e/sweep.~1~ ] || fail "a sweep is kept for nothing"
-    expect 0 "$seedbed" sweep grüße.yaml --seeds 1..2 --restart
-    grep -qx 'seedbed sweep: the earlier sweep is of another scenario, so it is kept as .*/gr____e/sweep.~1~' \
-        "$folder/stderr" || fail "sweep: $(cat "$folder/stderr")"
-    [ "$(ask out/gr____e/sweep.~1~ 'SELECT count(*) FROM runs')" = 3 ] ||
-        fail "kept another sweep"
-)
-
 # What somebody made of a failure outlives the next sweep.
 expect 1 "$seedbed" sweep "$scenarios/canary.yaml" --seeds 1..2 --out worked -q
 capsule=$(cd worked && echo failures/*)
 mkdir "worked/$capsule/shrunk"
+echo mine >"worked/$capsule/shrunk/notes"
 expect 1 "$seedbed" sweep "$scenarios/canary.yaml" --seeds 1..2 --out worked -q
 [ -d "worked.~1~/$capsule/shrunk" ] || fail "work on a failure is lost: $(ls)"
 for _ in 1 2; do
@@ -335,7 +309,7 @@ for _ in 1 2; do
     touch noted/notes.txt
 done
 [ -e noted.~1~/notes.txt ] || fail "a user's file is lost"
-grep -q 'other files, so it is kept as' "$folder/stderr" || fail "the kept folder is not named"
+grep -q 'the earlier folder is kept as' "$folder/stderr" || fail "the kept folder is not named"
 [ ! -e "worked/$capsule/shrunk" ] || fail "the sweep was not replaced"
 expect 1 "$seedbed" sweep "$scenarios/canary.yaml" --seeds 1..2 --out worked -q
 [ ! -e worked.~2~ ] || fail "a sweep that nobody touched is kept"

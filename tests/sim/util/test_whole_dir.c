@@ -3,6 +3,7 @@
  * that replace one over and over are killed at some moment, many times. */
 #include "config.h"
 
+#include "sim/util/own_files.h"
 #include "sim/util/whole_dir.h"
 
 #include <check.h>
@@ -144,36 +145,25 @@ START_TEST(made_and_replaced)
 }
 END_TEST
 
-/* What is there and must not go. */
-static bool
-is_made(const char *name)
-{
-    return strcmp(name, "run.json") == 0;
-}
-
 /* What somebody put into a folder outlives it, under numbers that go on. */
 START_TEST(work_is_spared)
 {
     g_autofree char *path = under("run");
     static const char *const texts[] = {"1", "2", "3", "4"};
-    char where[256];
     GError *error = NULL;
 
     for (unsigned i = 0; i < G_N_ELEMENTS(texts); i++) {
         WholeDir *dir = begin(path);
 
-        where[0] = '\0';
-        whole_dir_spare(dir, is_made, where, sizeof(where));
         put(whole_dir_path(dir), "run.json", texts[i]);
-        ck_assert_msg(whole_dir_finish(dir, &error), "%s",
+        own_files_add(whole_dir_path(dir), whole_dir_path(dir), NULL);
+        ck_assert_msg(whole_dir_finish_result(dir, false, &error), "%s",
                       error != NULL ? error->message : "?");
         want_content(path, "run.json", texts[i]);
-        ck_assert_int_eq(where[0] != '\0', i == 2 || i == 3);
         if (i > 0) {
             put(path, "notes", texts[i]); /* of the second and the third */
         }
     }
-    ck_assert(g_str_has_suffix(where, "/run.~2~"));
     want_listing("run run.~1~ run.~2~ ");
     want_content(base, "run.~1~/notes", "2");
     want_content(base, "run.~2~/run.json", "3");

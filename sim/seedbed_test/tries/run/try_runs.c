@@ -461,6 +461,7 @@ try_runs_keep(TryRuns *runs, const char *kind, JsonNode *root, const char *out,
     RunOptions options = runs->options;
 
     options.out = out;
+    options.example_of = kind;
     options.no_folder = false;
     options.stops.end = (SimTime)json_read_number(root, "cut_ns");
     options.visit = NULL;

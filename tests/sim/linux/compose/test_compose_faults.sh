@@ -91,7 +91,7 @@ says 'run twice +1 '
 for failure in kinds/failures/*; do
     seed=$(sed -n 's/^ *"seed" *: *"*\([0-9]*\).*/\1/p' "$failure/run.json")
     expect 1 "$seedbed" run compose.yaml --seed "$seed" --out whole "$@"
-    diff -r -x run.json -x report.html whole "$failure" || fail "a snapshot changes a folder"
+    diff -r -x .seedbed-files -x run.json -x report.html whole "$failure" || fail "a snapshot changes a folder"
 done
 project "exec $serve 80" 'sleep 1'
 expect 2 "$seedbed" sweep compose.yaml --seeds 1..2 --jobs 1 --no-out "$@"
