@@ -47,8 +47,8 @@ why_impossible(const Scenario *scenario, FaultKind kind, const char *nodes,
             kind != FAULT_CLOCK_STEP && kind != FAULT_CLOCK_DRIFT) {
             return "it hits only nodes, not clients";
         }
-    } else if (fault_kind_is(kind, FAULT_PEERS) && peers == NULL &&
-               scenario->node_count == 1 && !scenario->cut_clients) {
+    } else if (fault_kind_is(kind, FAULT_PEERS) && scenario->node_count == 1 &&
+               g_str_equal(peers ?: "rest", "rest") && !scenario->cut_clients) {
         return "there is no other node; add `to: clients`";
     }
     for (unsigned i = 0; i < scenario->group_count; i++) {
@@ -76,18 +76,20 @@ has_tested(const WorldLine *line)
 static const char *
 why_idle(FaultKind kind)
 {
-    return fault_kind_is(kind, FAULT_DESTROYS) &&
-                   fault_kind_is(kind, FAULT_FILE)
+    return kind == FAULT_DISK_WIPE || kind == FAULT_DISK_LOST_SYNC
+               ? "it needs a later `crash` of its nodes"
+           : fault_kind_is(kind, FAULT_DESTROYS)
                ? "no node used the damaged data; check `file`, and restart the "
                  "node afterwards"
            : fault_kind_row(kind)->trouble == TROUBLE_DISK
                ? "no node used its disk in a way that this fault changes; "
-                 "check `nodes`, `file`, `at` and `for`"
+                 "check `nodes`, `file`, `at` and `for`, and that its nodes "
+                 "are up"
            : fault_kind_is(kind, FAULT_PEERS | FAULT_GROUPS | FAULT_LINKS)
                ? "no message took those links meanwhile; check `nodes` and "
                  "`for`, and cut clients off with `to: clients`"
                : "the nodes did nothing that it affects; check `nodes`, `at` "
-                 "and `for`";
+                 "and `for`, and that its nodes are up";
 }
 
 /* Returns true if the scenario demands something of the nodes themselves, and
@@ -210,7 +212,8 @@ judge_timed(const RunObserver *observer, const char *key, const WorldLine *line)
                    ? "there was no such data to damage; check `file` "
                      "and `at`"
                    : "check `nodes`, `to` and `at`");
-    } else if (!has_tested(line) || (fault->kind == FAULT_MEMORY && impossible)) {
+    } else if (!has_tested(line) ||
+               (fault->kind == FAULT_MEMORY && impossible)) {
         /* A random fault may have taken its target away. */
         checks_lack(checks,
                     scenario->rate_count > 0 && !impossible ? EVIDENCE_CHANCE

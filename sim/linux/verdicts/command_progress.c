@@ -108,6 +108,18 @@ judge_patterns(CommandChecks *self, const ScenarioGroup *group)
     for (NodeId id = group->first; id < group->first + group->count; id++) {
         ready |=
             self->hosts[id].was_ready || waits_goes_without(self->waits, id);
+        /* A scenario's only group may be a job, too. */
+        if (self->hosts[id].quit && !group->command.job && !group->outside &&
+            !group->command.like_docker &&
+            checks_scenario(self->checks)->group_count > 1) {
+            g_autofree char *name = command_state_name(self, id);
+            g_autofree char *key = g_strconcat(group->path, "command", NULL);
+
+            checks_lack(self->checks, EVIDENCE_MOST, key,
+                        "%s ends with status 0 right after its start; let its "
+                        "command run in the foreground, or set `job`",
+                        name);
+        }
     }
     for (NodeId id = 1; id <= checks_node_count(self->checks); id++) {
         led |= self->hosts[id].has_led;

@@ -123,5 +123,6 @@ linux|clients.0.variables.URL=n1:81/index.html|clients.0|check its host names, p
 linux|clients.0.variables.URL=n7/index.html|clients.0|check its host names, ports
 linux|clients.0.variables.URL=n1/other.html|clients.0|each request was refused, such as .*404
 linux|nodes.log.leader=is the leader|nodes.log.leader|no line matches nodes.log.leader
+linux|nodes={groups: [{name: web, count: 1, command: "echo hello >index.html; busybox httpd -f"}, {name: spare, count: 1, command: echo}]}|nodes.groups.1.command|ends with status 0 right after its start
 linux|faults.timed=[{at: 0 s, kind: crash, nodes: n1, after: rename *}]|faults.timed.0|never struck
 EOF
