@@ -77,7 +77,7 @@ runs:
         head -c 100000 "$folder/said" | tr -d '\r' | sed 's/^/    /' >>"$GITHUB_STEP_SUMMARY"
         if [ -d "$folder/test" ]; then
           [ "$images" = true ] || images=
-          seedbed pack "$folder/test" --no-secrets --out "$folder/failures" ${images:+--images} || : "${status:=$?}"
+          seedbed pack "$folder/test" --out "$folder/failures" ${images:+--images} || : "${status:=$?}"
         fi
         [ ! -f "$folder/test/report.html" ] || install -Dm600 -t "$folder/failures" "$folder/test/report.html"
         echo "::$token::" && trap - EXIT

@@ -7,6 +7,7 @@
 #include "nodes/hash.h"
 #include "sim/anomalies/anomalies_private.h"
 #include "sim/history/form.h"
+#include "sim/util/mask.h"
 
 #define TEXT_SIZE  200u   /* bytes of AnomalyOp.text */
 #define TEST_STEPS 16384u /* between two tests of the limits */
@@ -101,10 +102,12 @@ anomalies_word(Anomalies *anomalies, Slice term)
     }
 }
 
-/* Copies as many whole characters of @text as fit @size bytes. */
+/* Copies as many whole characters of @whole as fit @size bytes. */
 static void
-shorten(char *out, size_t size, Slice text)
+shorten(char *out, size_t size, Slice whole)
 {
+    g_autofree char *copy = NULL;
+    Slice text = mask_bytes(whole, &copy);
     size_t kept = text.size < size ? text.size : size - sizeof("...");
 
     while (kept > 0 && kept < text.size && (text.data[kept] & 0xc0) == 0x80) {

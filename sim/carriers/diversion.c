@@ -9,6 +9,8 @@
 
 #include <glib.h>
 
+#include "sim/util/terminal.h"
+
 /* The output of one thread: the end of the text, and its whole size. */
 typedef struct Said {
     GString *text;
@@ -29,6 +31,7 @@ Printed diversion_file = {-1, &nothing};
  * programs used before. */
 static FILE *own_output, *own_error, *stdout_before, *stderr_before;
 static Printed *whole;
+static bool was_masked;
 
 void
 diversion_begin(Printed *printed, bool threads)
@@ -37,6 +40,7 @@ diversion_begin(Printed *printed, bool threads)
 
     whole = printed;
     fflush(NULL);
+    was_masked = terminal_mask(false); /* programs need the real streams */
     own_output = own_stream(STDOUT_FILENO);
     own_error = own_stream(STDERR_FILENO);
     dup2(printed->fd, STDOUT_FILENO);
@@ -61,6 +65,7 @@ diversion_end(void)
     }
     stdout = stdout_before;
     stderr = stderr_before;
+    (void)terminal_mask(was_masked);
     whole = NULL;
     diversion_file = (Printed){-1, &nothing};
     replace(STDOUT_FILENO, g_steal_pointer(&own_output));

@@ -14,6 +14,7 @@
 #include "sim/carriers/crash_box.h"
 #include "sim/carriers/death_cause.h"
 #include "sim/carriers/diversion.h"
+#include "sim/util/mask.h"
 #include "sim/util/real_clock.h"
 
 /* How long a child may take to end by itself after an invalid reply, or to
@@ -197,11 +198,11 @@ process_goodbye(Process *process)
         TRANSPORT_DONE) {
         wait_a_while(process, GOODBYE_NS);
     }
-    printed = printed_text(&process->printed);
+    printed = mask_text(printed_text(&process->printed) ?: g_strdup(""));
     status = process_end(process);
     if (WIFEXITED(status) && WEXITSTATUS(status) != 0) {
         fprintf(diversion_error(), "node %u: %s\n", process->carrier.node,
-                printed != NULL ? printed : "");
+                printed);
     }
 }
 

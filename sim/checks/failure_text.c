@@ -5,7 +5,7 @@
 #include <glib.h>
 #include <string.h>
 
-#include "sim/scenario/scenario_secrets.h"
+#include "sim/util/mask.h"
 
 #define COMPARES "(==|!=|<=|>=|<|>|not in|in|is not|is)"
 
@@ -69,8 +69,7 @@ failure_text_plain(const char *message)
     /* A line of code at the start has no values of the run. */
     const char *end = message[0] == '`' ? strstr(message, "`: ") : NULL;
     int code = end != NULL ? (int)(end + strlen("`: ") - message) : 0;
-    g_autofree char *text =
-        scenario_secrets_hide(g_utf8_make_valid(message + code, -1));
+    g_autofree char *text = mask_text(g_utf8_make_valid(message + code, -1));
 
     for (unsigned i = 0; i < G_N_ELEMENTS(rules); i++) {
         char *changed;

@@ -10,7 +10,7 @@
 #include "sim/sweep/database/results.h"
 #include "sim/util/git_ignore.h"
 
-static gboolean no_secrets;
+static gboolean no_secrets = TRUE;
 
 static bool
 may_write(const char *file, const char *folder)
@@ -74,11 +74,10 @@ pack(const char *path, bool images, const char *file, const char *into)
         command_complain("pack", "%s", error->message);
         return false;
     }
-    name_secrets(
-        file, SECRET_IN_TEXT,
-        no_secrets
-            ? "lacks the secrets that were found; a replay needs the variables"
-            : "holds secrets (see --no-secrets)");
+    name_secrets(file, SECRET_IN_TEXT,
+                 no_secrets ? "lacks the secrets that were guessed, but others "
+                              "may stay; a replay needs the variables"
+                            : "holds secrets");
     name_secrets(file, SECRET_STAYS,
                  "holds secrets that are common words or in binary files");
     for (char **at = scenario_secrets_declared; at && *at; at++) {
@@ -122,7 +121,11 @@ cmd_pack(int argc, char **argv)
         {"images", 0, 0, G_OPTION_ARG_NONE, &images,
          "also pack the container images", NULL},
         {"no-secrets", 0, 0, G_OPTION_ARG_NONE, &no_secrets,
-         "leave out known secrets; a replay takes them from variables", NULL},
+         "leave out known secrets, as by default; a replay needs variables",
+         NULL},
+        {"with-secrets", 0, G_OPTION_FLAG_REVERSE, G_OPTION_ARG_NONE,
+         &no_secrets, "also pack undeclared secrets, traces and captures",
+         NULL},
         {"out", 'o', 0, G_OPTION_ARG_FILENAME, &out,
          "the archive (default DIR.tar.gz); of a sweep or a test: a folder",
          "FILE"},
@@ -135,11 +138,6 @@ cmd_pack(int argc, char **argv)
                        "seedbed pack out/compose/test --out failures", entries,
                        NULL, 1, 1, &path, &status)) {
         return status;
-    }
-    if (no_secrets) {
-        command_complain(
-            "pack", "warning: secrets that are not declared are guessed from "
-                    "names, so some may stay; write them as ${secret:NAME}");
     }
     if (!subfolders_has(path, RESULTS_FILE)) {
         return pack(path, images, out, NULL) ? 0 : RUN_BAD_ARGUMENTS;

@@ -26,6 +26,7 @@
 #include "sim/util/build_id.h"
 #include "sim/util/json_read.h"
 #include "sim/util/json_text.h"
+#include "sim/util/mask.h"
 #include "sim/util/one_line.h"
 #include "sim/util/shell_word.h"
 #include "sim/util/whole_dir.h"
@@ -115,6 +116,8 @@ cmd_replay(int argc, char **argv)
         {"capture", 0, 0, G_OPTION_ARG_STRING_ARRAY, &captures,
          "write the delivered packets into DIR; pcapng has the lost ones too",
          "pcap|pcapng"},
+        {"show-secrets", 0, 0, G_OPTION_ARG_NONE, &mask_disabled,
+         "do not mask secrets in the output and in traces", NULL},
         COMMAND_JSON(&given.json),
         COMMAND_QUIET(&given.quiet),
         {NULL, 0, 0, 0, NULL, NULL, NULL}};
@@ -168,7 +171,8 @@ begin_files(Replay *replay)
         g_build_filename(replay->folder->path, RUN_FILES_REPLAYED ".new", NULL);
     g_autoptr(GError) error = NULL;
 
-    replay->options.files = replay->folder->path;
+    /* The stored files stay masked. */
+    replay->options.files = mask_disabled ? NULL : replay->folder->path;
     if (!run_files_asked(&replay->options)) {
         return true;
     }

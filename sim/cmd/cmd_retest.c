@@ -135,11 +135,11 @@ retest(Request *request)
                          scenario_source_old_images);
     }
     if (request->json) {
-        g_autofree char *text = mask_text(retest_json(plans, options, NULL));
+        g_autofree char *text = retest_json(plans, options, NULL);
 
         puts(text);
     } else if (!request->quiet) {
-        retest_print(mask_stdout(), plans, options);
+        retest_print(stdout, plans, options);
     } else {
         retest_print_errors(stderr, plans);
     }

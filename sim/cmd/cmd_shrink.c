@@ -16,7 +16,6 @@
 #include "sim/search/trials.h"
 #include "sim/trace/story.h"
 #include "sim/util/json_text.h"
-#include "sim/util/mask.h"
 #include "sim/util/shell_word.h"
 #include "sim/util/terminal.h"
 
@@ -203,10 +202,10 @@ print(const ShrinkOptions *options, const ShrinkResult *result)
     const ShrinkSize *before = &result->before, *after = &result->after;
     g_autofree char *replay = shell_word_replay(run->out);
 
-    fprintf(mask_stdout(), "%s, seed %" PRIu64 ": %s\n", run->name,
-            result->seed_before, result->signature);
-    fprintf(mask_stdout(), "  now %s at %.3f s: %s\n\n", failure.check,
-            (double)failure.at / 1e9, failure.message);
+    printf("%s, seed %" PRIu64 ": %s\n", run->name, result->seed_before,
+           result->signature);
+    printf("  now %s at %.3f s: %s\n\n", failure.check,
+           (double)failure.at / 1e9, failure.message);
     printf("  %-12s %12s %12s\n", "", "before", "after");
     print_row("faults", before->faults, after->faults);
     if (before->clocks > 0) {
@@ -245,7 +244,7 @@ print(const ShrinkOptions *options, const ShrinkResult *result)
     }
     printf("  replay       %s\n", replay);
     if (after->faults <= SHRINK_GOAL_FAULTS) {
-        fprintf(mask_stdout(), "\n  %s\n", result->recipe);
+        printf("\n  %s\n", result->recipe);
     } else {
         printf("\n  %s%u of %u faults are left. Try %s%s`seedbed why` to rank "
                "them, "
@@ -300,11 +299,11 @@ print_plan(const ShrinkResult *result)
                 : NULL;
 
         if (plan->faults[i].kind != FAULT_HEAL_CORE) {
-            fprintf(mask_stdout(), "  %s%s%s\n", words,
-                    hit ? "\n    in this run: " : "", hit ?: "");
+            printf("  %s%s%s\n", words, hit ? "\n    in this run: " : "",
+                   hit ?: "");
         }
         if (tie != NULL) {
-            fprintf(mask_stdout(), "    tied to its place: %s\n", tie);
+            printf("    tied to its place: %s\n", tie);
         }
     }
     plan_free(plan);
@@ -344,7 +343,7 @@ print_json(const ShrinkOptions *options, const ShrinkResult *result)
     MEMBER("out", string, result->run.out);
     MEMBER("replay", string, replay);
     json_builder_end_object(json);
-    text = mask_text(json_text(json));
+    text = json_text(json);
     puts(text);
 }
 

@@ -5,7 +5,6 @@
 #include "sim/cmd/command.h"
 #include "sim/cmd/output_file.h"
 #include "sim/nights/trend.h"
-#include "sim/util/mask.h"
 
 #define VERB "trend"
 
@@ -57,11 +56,11 @@ cmd_trend(int argc, char **argv)
         return is_wrong_path(error) ? RUN_BAD_ARGUMENTS : RUN_INTERNAL;
     }
     if (json) {
-        g_autofree char *text = mask_text(trend_json(trend, page));
+        g_autofree char *text = trend_json(trend, page);
 
         puts(text);
     } else if (!quiet && (!news || trend_has_news(trend))) {
-        trend_print(mask_stdout(), trend, page);
+        trend_print(stdout, trend, page);
     }
     return 0;
 }

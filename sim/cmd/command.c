@@ -252,7 +252,7 @@ open_archive(const char *verb, char **operand)
             command_complain(verb, "%s: %s", *operand, error->message);
             return false;
         }
-        run_secrets_restore(folder, environ, missing);
+        run_secrets_restore(folder, missing);
         if (missing->len > 1) {
             command_complain(verb, "%s lacks secrets; set as in the run:%s",
                              *operand, g_strchomp(missing->str));

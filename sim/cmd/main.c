@@ -20,6 +20,8 @@
 #include "sim/util/arguments.h"
 #include "sim/util/build_id.h"
 #include "sim/util/pinned_file.h"
+#include "sim/util/terminal.h"
+#include "sim/util/word_list.h"
 
 /* A row without a name is a heading in the help. A verb without a function
  * belongs to an addition. */
@@ -211,6 +213,8 @@ run_verb(const Command *command, char **argv)
     g_ptr_array_add(words, NULL);
     argv = memcpy(g_newa(char *, words->len), words->pdata,
                   words->len * sizeof *argv); /* verbs overwrite it */
+    /* The output of these verbs is the input of another program. */
+    (void)terminal_mask(!word_list_has(command->name, "translate sbatch csv"));
     busy = getpid();
     atexit(refuse_exit);
     status = printed(command->main((int)words->len - 1, argv));

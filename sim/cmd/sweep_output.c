@@ -194,7 +194,7 @@ write_sweep(const SweepOutput *output, const SweepOptions *options,
         if (output->json) {
             puts(json);
         } else if (!output->quiet) {
-            sweep_summary_print(mask_stdout(), summary);
+            sweep_summary_print(stdout, summary);
         }
     }
     sweep_summary_free(summary);

@@ -6,6 +6,7 @@
 #include <inttypes.h>
 
 #include "nodes/probes.h"
+#include "sim/util/mask.h"
 
 /* The bits of a message's number in its id, see record.h. */
 #define MESSAGE_NUMBER_BITS 40
@@ -39,7 +40,9 @@ trace_words_message(GString *name, GString *says, Channel channel,
                     bool to_opener, const uint8_t *data, size_t size)
 {
     const CompanionChannel *known = companion_channel(channel);
+    g_autofree char *copy = NULL;
 
+    data = mask_message(slice_of(data, size), &copy).data;
     if (known != NULL && known->message != NULL) {
         if (!known->message(channel, name, says, to_opener, data, size)) {
             g_string_append(name, "noise");
@@ -127,7 +130,10 @@ void
 trace_words_bytes(GString *out, const uint8_t *data, size_t size)
 {
     size_t shown = MIN(size, QUOTE_MAX);
+    g_autofree char *copy = NULL;
 
+    data =
+        mask_message(slice_of(data, MIN(size, shown + mask_reach)), &copy).data;
     for (size_t i = 0; i < shown; i++) {
         if (data[i] < 0x20 || data[i] > 0x7e || data[i] == '"') {
             g_string_append_printf(out, "%zu bytes", size);
@@ -184,9 +190,12 @@ trace_words_any_group(TraceGroups groups)
 void
 trace_words_text(GString *out, const char *data, size_t size)
 {
-    for (size_t i = 0; i < size; i++) {
-        g_string_append_c(out,
-                          data[i] < 0x20 || data[i] > 0x7e ? '?' : data[i]);
+    g_autofree char *copy = NULL;
+    Slice text = mask_bytes(slice_of(data, size), &copy);
+
+    for (size_t i = 0; i < text.size; i++) {
+        g_string_append_c(
+            out, g_ascii_isprint(text.data[i]) ? (char)text.data[i] : '?');
     }
 }
 
@@ -194,7 +203,9 @@ void
 trace_words_json(GString *out, Slice text)
 {
     const size_t most = 400;
+    g_autofree char *copy = NULL;
 
+    text = mask_bytes(text, &copy);
     trace_words_text(out, (const char *)text.data, MIN(text.size, most));
     g_string_append(out, text.size > most ? "..." : "");
 }

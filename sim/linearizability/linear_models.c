@@ -8,6 +8,7 @@
 
 #include "nodes/host/programs.h"
 #include "sim/linearizability/linear_models_private.h"
+#include "sim/util/mask.h"
 
 /* Characters of a value in an explanation. Of a longer one, the beginning and
  * the end, because numbers often differ only there. */
@@ -190,14 +191,18 @@ linear_models_value_text(LinearTools *tools, uint64_t word, char *text,
 {
     LinearValue value = tools->value_of(tools, word);
     size_t at = strlen(text);
-    const uint8_t *data = value.data;
+    g_autofree char *copy = NULL;
+    const uint8_t *data =
+        value.kind == LINEAR_NULL || value.kind == LINEAR_NUMBER
+            ? NULL
+            : mask_message(slice_of(value.data, value.size), &copy).data;
 
     if (value.kind == LINEAR_NULL) {
         g_strlcat(text, "null", size);
     } else if (value.kind == LINEAR_NUMBER) {
         g_snprintf(text + at, size - at, "%" PRId64, value.number);
     } else if (value.kind == LINEAR_WORD) {
-        g_autofree char *all = g_strndup(value.data, value.size);
+        g_autofree char *all = g_strndup((const char *)data, value.size);
         glong count = g_utf8_strlen(all, -1);
         bool whole = count <= (glong)VALUE_SHOWN;
         g_autofree char *head =

@@ -5,6 +5,7 @@
 #include "sim/util/json_read.h"
 #include "sim/util/json_text.h"
 #include "sim/util/whole_file.h"
+#include "sim/util/mask.h"
 
 #define TIES_FILE "ties.json"
 #define NUMBERS(X)                                                             \
@@ -38,7 +39,7 @@ ties_save(const RunFolder *folder, const Ties *ties)
         json_builder_end_object(json);
     }
     text = json_text(json_builder_end_object(json_builder_end_array(json)));
-    text = scenario_secrets_hide(text);
+    text = scenario_secrets_declared != NULL ? mask_text(text) : text;
     (void)whole_file_write(path, text, strlen(text), NULL);
 }
 

@@ -26,6 +26,7 @@ libsim_a_SOURCES += %D%/run_metric.c
 libsim_a_SOURCES += %D%/run_observer.c %D%/run_observer.h
 libsim_a_SOURCES += %D%/run_observer_private.h
 libsim_a_SOURCES += %D%/run_options.c
+libsim_a_SOURCES += %D%/run_mask.c %D%/run_mask.h
 libsim_a_SOURCES += %D%/run_messages.c %D%/run_messages.h
 libsim_a_SOURCES += %D%/run_output.c %D%/run_output.h
 libsim_a_SOURCES += %D%/run_secrets.c

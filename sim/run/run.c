@@ -23,10 +23,12 @@
 #include "sim/run/stall_watch.h"
 #include "sim/run/stored_code.h"
 #include "sim/run/stored_files.h"
+#include "sim/scenario/scenario_secrets.h"
 #include "sim/scenario/scenario_waits.h"
 #include "sim/util/git_ignore.h"
 #include "sim/util/heap.h"
 #include "sim/util/own_files.h"
+#include "sim/util/mask.h"
 #include "sim/util/pinned_file.h"
 #include "sim/util/real_clock.h"
 #include "sim/util/whole_dir.h"
@@ -145,8 +147,15 @@ run_once(const RunOptions *options, RunResult *result, GError **error)
     if (run_host_files != NULL) {
         run_host_files->prepare(scenario);
     }
-    if (!run_secrets_allow(options, error) ||
-        !stored_files_check(scenario, error) ||
+    if (scenario_secrets_declared != NULL && !mask_disabled &&
+        (options->trace_binary || options->trace_perfetto ||
+         options->capture_pcap || options->capture_pcapng)) {
+        g_set_error(error, RUN_ERROR, 0,
+                    "a binary trace or a capture would hold the scenario's "
+                    "secrets; use --trace text");
+        goto out;
+    }
+    if (!stored_files_check(scenario, error) ||
         !external_companion_use(scenario, error) ||
         !criteria_read(&scenario->expect, error) ||
         !criteria_read_question(scenario, error) ||

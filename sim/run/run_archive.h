@@ -21,12 +21,9 @@ void run_archive_use_images(const char *path);
 /* Takes @bytes, and sets the `places` of their secrets. With @replace, returns
  * them with marks instead. Output is also masked, which cannot be undone. */
 GBytes *run_secrets_take(GBytes *bytes, bool replace, bool is_output);
-/* Replaces the marks below @path by the values in @env. Adds each variable that
- * is unset or differs to @missing, which begins with a blank. */
-void run_secrets_restore(const char *path, char **env, GString *missing);
-/* Returns false and sets @error if @options ask for a file in which a declared
- * secret could not be hidden. */
-bool run_secrets_allow(const RunOptions *options, GError **error);
+/* Replaces the marks below @path by their values. Adds each variable that is
+ * unset or differs to @missing, which begins with a blank. */
+void run_secrets_restore(const char *path, GString *missing);
 /* If secrets are declared, masks the output in the run folder @folder. Warns if
  * a stored input has a value. On an error, returns false and sets @error. */
 bool run_secrets_hide(const char *folder, GError **error);

@@ -11,11 +11,14 @@
 #include "sim/carriers/mutant.h"
 #include "sim/engine/world_bursts.h"
 #include "sim/protocols/scripts/script_checks.h"
+#include "sim/run/run_mask.h"
 #include "sim/run/run_observer.h"
 #include "sim/run/run_watch.h"
 #include "sim/run/stall_watch.h"
+#include "sim/scenario/scenario_secrets.h"
 #include "sim/scenario/shared_start.h"
 #include "sim/util/build_id.h"
+#include "sim/util/mask.h"
 
 /* Nodes count as ready from the next multiple of this time on. */
 #define READY_TICK SIM_MS
@@ -46,8 +49,10 @@ run_engine_body(void *data)
         .node_binary = build_id_node_binary(),
         .command_carrier =
             run_observer_plugin ? run_observer_plugin->carrier : NULL,
-        .traces_calls = options->trace_text || options->trace_binary ||
-                        options->print_trace,
+        /* The kernel cuts the bytes of a call before they can be masked. */
+        .traces_calls = (options->trace_text || options->trace_binary ||
+                         options->print_trace) &&
+                        (scenario_secrets_declared == NULL || mask_disabled),
         .inspects = (options->trace_steps || options->state_out != NULL) &&
                     !options->steps_lack_state &&
                     !work->scenario->expect.commands,
@@ -83,6 +88,7 @@ run_engine_body(void *data)
                 run_watch_new(options, &about, &work->result->printed),
                 .shared_until = work->scenario->shared_until,
                 .awaits_clients = shared_start_awaits_clients(work->scenario),
+                .masks = work->scenario->expect.commands || mask_reach > 0,
                 .shares =
                     shared_start_is_shared(work->scenario, options->seed)};
             RunStall stall = {0};
@@ -218,8 +224,10 @@ static bool
 see_stall(void *data, const Record *record)
 {
     RunHere *here = data;
-    bool more = run_observer_see(here->observer, record);
+    bool more;
 
+    record = here->masks ? run_mask_record(record) : record;
+    more = run_observer_see(here->observer, record);
     if (here->stall != NULL) {
         stall_watch_observe(here->stall, record);
     }
@@ -347,6 +355,9 @@ see(void *data, const Record *record)
     RunHere *here = data;
     bool more;
 
+    if (G_UNLIKELY(here->masks)) {
+        record = run_mask_record(record);
+    }
     if (here->cancelled != NULL && *here->cancelled) {
         run_observer_cut(here->observer);
     }

@@ -28,6 +28,7 @@ struct RunHere {
     /* If not NULL, the run ends as soon as this is not 0. */
     const volatile uint32_t *cancelled;
     bool awaits_clients; /* see shared_start_awaits_clients() */
+    bool masks;          /* its records may have secrets */
     struct Stall *stall; /* or NULL */
 };
 

@@ -15,8 +15,8 @@
 #include "sim/util/build_id.h"
 #include "sim/util/json_read.h"
 #include "sim/util/json_text.h"
-#include "sim/util/mask.h"
 #include "sim/util/shell_word.h"
+#include "sim/util/whole_dir.h"
 
 #define RUN_FOLDER_ERROR (g_quark_from_static_string("seedbed-run-folder"))
 
@@ -74,7 +74,7 @@ run_folder_read(const char *path, GError **error)
                              error)) {
         return NULL;
     }
-    mask_note_source(path);
+    whole_dir_note_source(path);
     folder->checkpoints = digest_checkpoints_load(checkpoints, error);
     if (folder->checkpoints == NULL) {
         return NULL;

@@ -2,6 +2,8 @@
 /* A mark has a variable, one byte of its hash, a line of its value, and the
  * form of that line. So a file gets the same bytes back, and the same hash. */
 #include <sys/stat.h>
+#include <unistd.h>
+#include <utime.h>
 
 #include "sim/run/capsule.h"
 #include "sim/run/run_archive.h"
@@ -64,53 +66,60 @@ run_secrets_take(GBytes *bytes, bool replace, bool is_output)
     return own != NULL ? g_bytes_new_take(own, strlen(own)) : g_bytes_ref(old);
 }
 
-void
-run_secrets_restore(const char *path, char **env, GString *missing)
+/* Calls @change for each file at or below @path, and stores the text if that
+ * returns true. On an error, returns false and sets @error. */
+static bool
+rewrite(const char *path,
+        bool (*change)(GString *text, const char *path, void *user), void *user,
+        GError **error)
 {
     struct stat status;
     mode_t mode = lstat(path, &status) == 0 ? status.st_mode : 0;
     g_autoptr(GDir) folder = S_ISDIR(mode) ? g_dir_open(path, 0, NULL) : NULL;
     g_autofree char *old = NULL;
-    gsize size;
+    gsize size = 0;
+    bool good = !S_ISREG(mode) || g_file_get_contents(path, &old, &size, error);
+    g_autoptr(GString) text = g_string_new_len(old, (gssize)size);
 
     for (const char *name; folder && (name = g_dir_read_name(folder));) {
         g_autofree char *below = g_build_filename(path, name, NULL);
 
-        run_secrets_restore(below, env, missing);
+        good = rewrite(below, change, user, good ? error : NULL) && good;
     }
-    if (S_ISREG(mode) && g_file_get_contents(path, &old, &size, NULL) &&
-        strlen(old) == size && strstr(old, MARK) != NULL) {
-        g_autoptr(GString) text = g_string_new(old);
-        g_auto(GStrv) parts = g_regex_split_simple(MARKS, old, G_REGEX_RAW, 0);
-
-        for (char **at = parts; at[0] && at[1]; at += 3) {
-            g_autofree char *own = g_strdup(g_environ_getenv(env, at[2]) ?: "");
-            g_autofree char *word = g_strconcat(" ", at[2], " ", NULL);
-
-            if (strstr(text->str, at[1]) && !strstr(missing->str, word) &&
-                !swap(text, at[2], g_strstrip(own), true)) {
-                g_string_append(missing, word + 1);
-            }
-        }
-        (void)g_file_set_contents_full(path, text->str, -1,
-                                       G_FILE_SET_CONTENTS_CONSISTENT,
-                                       (int)(mode & 0777), NULL);
-    }
-}
-
-bool
-run_secrets_allow(const RunOptions *options, GError **error)
-{
-    bool good = scenario_secrets_declared == NULL ||
-                !(options->trace_binary || options->trace_perfetto ||
-                  options->capture_pcap || options->capture_pcapng);
-
-    if (!good) {
-        g_set_error(error, RUN_ERROR, 0,
-                    "a binary trace or a capture would hold the scenario's "
-                    "secrets; use --trace text");
+    if (good && old != NULL && change(text, path, user)) {
+        good = g_file_set_contents_full(path, text->str, (gssize)text->len,
+                                        G_FILE_SET_CONTENTS_CONSISTENT,
+                                        (int)(mode & 0777), error);
+        /* A newer file of an image would count as damaged. */
+        (void)utime(path, &(struct utimbuf){status.st_atime, status.st_mtime});
     }
     return good;
+}
+
+static bool
+restore(GString *text, G_GNUC_UNUSED const char *path, void *user)
+{
+    bool has_marks = strlen(text->str) == text->len && strstr(text->str, MARK);
+    g_auto(GStrv) parts =
+        g_regex_split_simple(MARKS, has_marks ? text->str : "", G_REGEX_RAW, 0);
+    GString *missing = user;
+
+    for (char **at = parts; at[0] && at[1]; at += 3) {
+        g_autofree char *own = g_strdup(g_environ_getenv(environ, at[2]) ?: "");
+        g_autofree char *word = g_strconcat(" ", at[2], " ", NULL);
+
+        if (strstr(text->str, at[1]) && !strstr(missing->str, word) &&
+            !swap(text, at[2], g_strstrip(own), true)) {
+            g_string_append(missing, word + 1);
+        }
+    }
+    return has_marks;
+}
+
+void
+run_secrets_restore(const char *path, GString *missing)
+{
+    (void)rewrite(path, restore, missing, NULL);
 }
 
 static bool
@@ -124,52 +133,30 @@ names_output(const char *name)
                                  name, G_REGEX_RAW, 0);
 }
 
-/* A replay needs the files that are not @is_output as they are. */
+/* Masks a file that is output. A replay needs the others as they are. */
 static bool
-hide_below(const char *path, bool is_output, GError **error)
+hide(GString *text, const char *path, void *is_output)
 {
-    struct stat status;
-    mode_t mode = lstat(path, &status) == 0 ? status.st_mode : 0;
-    g_autoptr(GDir) folder = S_ISDIR(mode) ? g_dir_open(path, 0, NULL) : NULL;
-    g_autofree char *bytes = NULL;
-    gsize size = 0;
-    bool good =
-        !S_ISREG(mode) || g_file_get_contents(path, &bytes, &size, error);
-    bool changed = false;
+    Slice bytes = slice_of(text->str, text->len);
+    g_autofree char *copy = NULL;
 
-    for (const char *name;
-         good && folder && (name = g_dir_read_name(folder));) {
-        g_autofree char *below = g_build_filename(path, name, NULL);
-
-        good = hide_below(below, is_output, error);
+    if (*(bool *)is_output) {
+        bytes = strlen(text->str) == text->len ? mask_bytes(bytes, &copy)
+                                               : mask_message(bytes, &copy);
+        return copy != NULL && g_string_append_len(g_string_truncate(text, 0),
+                                                   copy, (gssize)bytes.size);
     }
-    if (bytes != NULL && is_output && strlen(bytes) == size) {
-        g_autofree char *old = bytes;
-
-        bytes = mask_text(g_strdup(old));
-        size = strlen(bytes);
-        changed = strcmp(bytes, old) != 0;
-    }
-    for (char **one = scenario_secrets_declared; bytes && *one; one++) {
+    for (char **one = scenario_secrets_declared; *one != NULL; one++) {
         const char *value = strchr(*one, '=') + 1;
-        size_t length = strlen(value);
 
-        for (char *at = bytes;
-             length > 0 &&
-             (at = memmem(at, size - (size_t)(at - bytes), value, length));) {
-            memset(at, '*', length);
-            changed = true;
+        if (*value && memmem(bytes.data, bytes.size, value, strlen(value))) {
+            g_printerr("seedbed: warning: the run folder holds a secret, "
+                       "because the run needs the file %s\n",
+                       strrchr(path, '/') + 1);
+            break;
         }
     }
-    if (changed && !is_output) {
-        g_printerr("seedbed: warning: the run folder holds a secret, because "
-                   "the run needs the file %s\n",
-                   strrchr(path, '/') + 1);
-    }
-    return good && (!changed || !is_output ||
-                    g_file_set_contents_full(path, bytes, (gssize)size,
-                                             G_FILE_SET_CONTENTS_CONSISTENT,
-                                             (int)(mode & 0777), error));
+    return false;
 }
 
 bool
@@ -183,7 +170,7 @@ run_secrets_hide(const char *folder, GError **error)
          good && entries && (name = g_dir_read_name(entries));) {
         g_autofree char *path = g_build_filename(folder, name, NULL);
 
-        good = hide_below(path, names_output(name), error);
+        good = rewrite(path, hide, &(bool){names_output(name)}, error);
     }
     return good;
 }

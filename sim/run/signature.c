@@ -10,7 +10,6 @@
 #include "sim/checks/failure_text.h"
 #include "sim/run/stall_watch.h"
 #include "sim/util/mask.h"
-#include "sim/scenario/scenario_secrets.h"
 #include "sim/checks/after_faults.h"
 
 /* A word of at least this many hexadecimal digits is a hash. */
@@ -91,7 +90,7 @@ with_secrets(const RunViolation *violation)
                 : g_strdup("");
         /* The end of a long message is cut where its values decide. */
         g_autofree char *reason =
-            g_utf8_make_valid(plain, (gssize)mask_cut(plain, REASON_SIZE));
+            g_utf8_make_valid(plain, (gssize)strnlen(plain, REASON_SIZE));
 
         return g_strdup_printf("%s: %s%s", violation->check,
                                *reason != '\0' ? head : violation->name,
@@ -103,8 +102,8 @@ with_secrets(const RunViolation *violation)
                              criterion_parse(parts[0], &criterion, NULL))) {
         g_string_append(whole, parts[0]);
     } else {
-        g_autofree char *message = scenario_secrets_hide(
-            without_evidence(violation->check, violation->message));
+        g_autofree char *message =
+            mask_text(without_evidence(violation->check, violation->message));
 
         without_numbers(message, whole);
     }

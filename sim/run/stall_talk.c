@@ -32,7 +32,6 @@ stall_talk_frame(const Fact *fact)
 char *
 stall_talk_message(const Fact *fact)
 {
-    static GRegex *fragments;
     g_autoptr(GString) says = g_string_new(NULL);
     g_autoptr(GString) out = g_string_new(NULL);
     Slice bytes = stall_talk_frame(fact);
@@ -62,15 +61,7 @@ stall_talk_message(const Fact *fact)
     if (g_str_has_suffix(out->str, "...") && says->len == 0) {
         g_string_append_printf(out, " (%zu bytes)", fact->bytes.size);
     }
-    /* mask.h would not recognise a secret in hex, or in a word that is cut. */
-    fragments =
-        fragments
-            ?: g_regex_new(
-                   "(?<= bytes):( [0-9a-f]{2}\\b)+|(?<=0x)[0-9a-f]{17,}|"
-                   "[^ \",]+(?=\"?\\.\\.\\.)",
-                   G_REGEX_RAW, 0, NULL);
-    return g_strchomp(
-        g_regex_replace_literal(fragments, out->str, -1, 0, "", 0, NULL));
+    return g_strchomp(g_strdup(out->str));
 }
 
 char *

@@ -7,50 +7,28 @@
 #include "sim/util/json_read.h"
 #include "sim/util/json_text.h"
 #include "sim/util/mask.h"
+#include "sim/util/whole_dir.h"
 
-#define SECRET_NAME                                                            \
-    "(?i)(PASS(WORD|WD|PHRASE)?|_PWD?|SECRET|TOKEN|CREDENTIALS?|_AUTH|"        \
-    "(?<!ROUTING_|PARTITION_|PUBLIC_)KEY(_BASE)?)(_?\\d+)?$"
 #define COMMON_VALUE "^(.{0,5}|[a-z]{0,8}|\\d{0,8})$"
-/* In a command, these names and values are of switches, data or files. */
-#define HARMLESS_NAME                                                          \
-    "(?i)^_+(no|skip|use|with|without|ask|show|enable|disable)_|"              \
-    "(sort|primary|foreign|cache|shard|hash|idempotency)_?key$|"               \
-    "(mon|hot|tur)key$|(by|com)pass$"
-#define HARMLESS_VALUE                                                         \
-    "^([.~]*/[a-z\\d_./-]*|[\\w./-]+\\.(pem|key|crt|json)|scram-.*)$"
-#define WORD "(?|'([^'$]+)'|\"([^\"$]+)\"|['\"]?([^\\s&;|)'\"$`]+))"
-#define IN_COMMAND                                                             \
-    "(?<![\\w-])(?|(--?[\\w.-]+|[A-Z][A-Z\\d_]*)=|(--?\\w[\\w.-]*) +(?!-)|"    \
-    "(?i)((?:Proxy-)?Authorization): *\\w+ +|(X-[\\w-]+): *)(?=" WORD ")"
-#define IN_TEXT                                                                \
-    "(?i)(?|://[^/:@\\s]*:(?|([^/\\s$]+)|(?!\\d+/)([^@\\s$]+))@|"              \
-    "://([-\\w]{20,})@|[?&][-\\w]*(?:token|secret|key|sig)=([^\\s&'\"$]+)|"    \
-    "pass(?:word)?=([^\\s&;'\"$]+))"
-/* A field `key` is data. The second form stands within quotes of a shell. */
-#define IN_JSON                                                                \
-    "(?|\"(?!key\")([\\w-]+)\"\\s*:\\s*\"(?![{$])((?:[^\"\\\\]|\\\\.)++)\"|"   \
-    "\\\\\"(?!key\\\\)([\\w-]+)\\\\\"\\s*:\\s*\\\\\"(?![{$])([^\"\\\\]+))"
-#define CLIENT(names, option)                                                  \
-    "\\b(?:" names ")(?:\\s(?:[^;|&\\n]|\\\\\\n)*?)?\\s(" option ")"
-/* clang-format off */
-#define PASSWORD_OPTION                                                        \
-    CLIENT("mysql\\w*|mariadb[-\\w]*", "-p") "|"                               \
-    CLIENT("(?:redis|valkey|keydb)-(?:cli|benchmark)", "-a +") "|"             \
-    CLIENT("mongo\\w*|cqlsh|cypher-shell|rabbitmqadmin|docker login", "-p +")  \
-    "|" CLIENT("mosquitto_\\w+|sqlcmd", "-P +") "|"                            \
-    CLIENT("ldap\\w+", "-w +") "|\\bsshpass (-p *)|"                           \
-    CLIENT("curl|etcdctl", "(?:-[uU]|--(?:proxy-)?user)[ =]*['\"]?[^\\s:]*:")
-/* clang-format on */
-#define DECLARED  "${secret:"
+#define DECLARED     "${secret:"
+#define OF_SHELL     "^([^A-Za-z_]|\\w+:[\\w$])" /* as in ${secret:-x} */
+#define PLACES                                                                 \
+    "^\\.x-|\\.(config|variables|texts)\\.|"                                   \
+    "^\\.(nodes|nodes\\.groups|clients)\\.command$"
 #define ENV_DEPTH 3u /* as in apps/api/.env */
 #define ENV_FILE  "\\.env(\\.(?!example|sample|dist|template)\\w+)*$"
 #define ENV_LINE                                                               \
     "(?m)^[^\\w#\\n]*(?:export +)?([\\w.]+) *= *"                              \
     "(?|\"((?:\\\\.|[^\"])*+)\"|'([^']*)'|(.*?)(?: #|$))"
-#define RANDOM_VALUE "(?i)(?=[a-z]*\\d+[a-z])[a-z\\d]{12}"
 #define MATCHES(pattern, text)                                                 \
     g_regex_match_simple(pattern, text, G_REGEX_RAW, 0)
+
+static const struct {
+    const char *pattern, *name;
+} guesses[] = {
+#define GUESS(pattern, name) {pattern, name},
+#include "sim/scenario/scenario_guesses.def"
+};
 
 GSList *scenario_secrets;
 char **scenario_secrets_declared;
@@ -59,10 +37,10 @@ char **scenario_secrets_declared;
 static bool
 is_name(const YamlNode *node, const char *value)
 {
-    bool found = g_strcmp0(node->text, value) == 0 &&
+    bool found = node != NULL && g_strcmp0(node->text, value) == 0 &&
                  MATCHES("(?i)(name|title|user|db|database)$", node->key ?: "");
 
-    for (unsigned i = 0; i < node->count; i++) {
+    for (unsigned i = 0; node != NULL && i < node->count; i++) {
         found |= is_name(node->items[i], value);
     }
     return found;
@@ -75,7 +53,6 @@ add_encoded(const char *value, bool common)
 {
     g_autofree char *text = g_strconcat(common ? "  :" : "  ", value, NULL);
     g_autoptr(GString) hex = g_string_new(NULL);
-    g_autoptr(GString) spaced = g_string_new(NULL); /* as in traces */
 
     for (size_t i = 0, size = strlen(text) - 2; i < 3 && size >= 5; i++) {
         g_autofree char *code =
@@ -88,9 +65,7 @@ add_encoded(const char *value, bool common)
     }
     for (; !common && *value != '\0'; value++) {
         g_string_append_printf(hex, "%02x", (guchar)*value);
-        g_string_append_printf(spaced, "%02x ", (guchar)*value);
     }
-    mask_add("", g_strchomp(spaced->str), "");
     mask_add("", hex->str, "");
     mask_add("", g_string_ascii_up(hex)->str, "");
 }
@@ -148,24 +123,21 @@ add(const YamlNode *root, const char *name, const char *value)
     for (char **line = lines; *line != NULL; line++) {
         bool common =
             MATCHES(COMMON_VALUE, g_strstrip(*line)) || is_name(root, *line);
-        g_autoptr(GString) quoted = g_string_new(*line);
 
         add_encoded(*line, common);
         mask_add(common ? ":" : "", *line, common ? "@" : "");
-        /* JSON may quote YAML that quotes the value. */
-        for (unsigned i = 0; i < 4; i++) {
-            mask_add(common ? "password=" : "", quoted->str, "");
-            g_string_replace(quoted, "\\", "\\\\", 0);
-        }
-        /* The command line is shown as a shell reads it. */
-        if (g_string_replace(g_string_assign(quoted, *line), "'", "'\\''", 0)) {
-            mask_add("", quoted->str, "");
-        }
+        mask_add(common ? "password=" : "", *line, "");
         for (unsigned i = 0; common && i < (*name == '-' ? 8 : 5); i++) {
             g_autofree char *before = g_strconcat(name, gaps[i], NULL);
 
             mask_add(before, *line, "");
         }
+        /* Requests are masked once named, when only their ASCII is left. */
+        for (char *at = *line; *at != '\0'; at++) {
+            *at = g_ascii_isprint(*at) ? *at : (char)' ';
+        }
+        common |= MATCHES(COMMON_VALUE, g_strstrip(*line));
+        mask_add("", common ? "" : *line, "");
     }
 }
 
@@ -186,41 +158,31 @@ add_argument(const YamlNode *root, const char *name, const char *value)
     return is_secret;
 }
 
-/* Adds the passwords in the short options of usual clients. */
+/* Tries the first @count guesses on @text, which is the value of @key. */
 static void
-add_options(const YamlNode *root, const char *text)
+guess(const YamlNode *root, const char *key, const char *text, size_t count)
 {
-    g_auto(GStrv) parts = g_regex_split_simple("(?|" PASSWORD_OPTION ")" WORD,
-                                               text, G_REGEX_RAW, 0);
+    g_autofree char *by_key = g_strconcat(key, "_password", NULL);
 
-    for (char **at = parts; at[0] && at[1] && at[2]; at += 3) {
-        add(root, "password", at[2]);
-        mask_add(at[1], at[2], "");
-    }
-}
+    for (size_t i = 0; i < MIN(count, G_N_ELEMENTS(guesses)); i++) {
+        const char *name = guesses[i].name;
+        g_auto(GStrv) parts =
+            g_regex_split_simple(guesses[i].pattern, text, G_REGEX_RAW, 0);
 
-/* @text is the value of @key. */
-static void
-add_within(const YamlNode *root, const char *key, const char *text)
-{
-    g_auto(GStrv) parts = g_regex_split_simple(IN_TEXT, text, G_REGEX_RAW, 0);
-    g_auto(GStrv) words =
-        g_regex_split_simple(IN_COMMAND, text, G_REGEX_RAW, 0);
-    g_auto(GStrv) fields = g_regex_split_simple(IN_JSON, text, G_REGEX_RAW, 0);
-    g_autofree char *name = g_strconcat(key, "_password", NULL);
+        for (char **at = parts; at[0] && at[1] && at[2]; at += 3) {
+            g_autofree char *plain = g_uri_unescape_string(at[2], NULL);
 
-    add_options(root, text);
-    for (char **at = fields; at[0] && at[1] && at[2]; at += 3) {
-        add_argument(root, at[1], at[2]);
-    }
-    for (unsigned k = 1; k < g_strv_length(parts); k += 2) {
-        g_autofree char *plain = g_uri_unescape_string(parts[k], NULL);
-
-        add(root, name, parts[k]);
-        add(root, name, plain && g_utf8_validate(plain, -1, NULL) ? plain : "");
-    }
-    for (char **at = words; at[0] && at[1] && at[2]; at += 3) {
-        add_argument(root, at[1], at[2]);
+            if (name == NULL) {
+                add_argument(root, at[1], at[2]);
+            } else if (*name != '\0') {
+                add(root, name, at[2]);
+                mask_add(at[1], at[2], "");
+            } else {
+                add(root, by_key, at[2]);
+                add(root, by_key,
+                    plain && g_utf8_validate(plain, -1, NULL) ? plain : "");
+            }
+        }
     }
 }
 
@@ -251,9 +213,8 @@ add_env_files(const YamlNode *root, const char *path, unsigned depth)
         g_autoptr(GString) value = g_string_new(at[2]);
 
         g_string_replace(value, "\\n", "\n", 0);
-        add_within(root, at[1], value->str);
-        if (MATCHES(SECRET_NAME "|SALT$|WEBHOOK(_URL)?$", at[1]) ||
-            MATCHES(RANDOM_VALUE, value->str)) {
+        guess(root, at[1], value->str, SIZE_MAX);
+        if (MATCHES(ENV_NAME, at[1]) || MATCHES(RANDOM_VALUE, value->str)) {
             add(root, at[1], value->str);
         }
     }
@@ -286,32 +247,30 @@ walk(const YamlNode *root, const YamlNode *node, const char *folder,
         }
         if (text == NULL) {
             walk(root, item, folder, own && own->text ? own->text : paths);
-        } else if (is_file && g_strcmp0(node->key, "share") == 0) {
-            g_autofree char *path = g_canonicalize_filename(text, folder),
-                            *content = NULL;
-            const char *end;
+        } else if (g_strcmp0(node->key, "share") == 0) {
+            g_autofree char *path = g_canonicalize_filename(text, folder);
+            g_autofree char *content = NULL;
             gsize size;
 
-            if (g_file_test(path, G_FILE_TEST_IS_REGULAR) &&
-                g_file_get_contents(path, &content, &size, NULL) &&
-                strlen(content) == size) {
+            if (!is_file) {
+                add_env_files(root, path, ENV_DEPTH);
+            } else if (g_file_test(path, G_FILE_TEST_IS_REGULAR) &&
+                       g_file_get_contents(path, &content, &size, NULL) &&
+                       strlen(content) == size) {
                 /* Pages show only the parts that are UTF-8. */
-                for (end = content; !g_utf8_validate(end, -1, &end);) {
+                for (const char *end = content;
+                     !g_utf8_validate(end, -1, &end);) {
                     content[end - content] = '\n';
                 }
                 add(root, key, content);
             }
-        } else if (g_strcmp0(node->key, "share") == 0) {
-            g_autofree char *path = g_canonicalize_filename(text, folder);
-
-            add_env_files(root, path, ENV_DEPTH);
         } else if (g_str_has_prefix(key, SCENARIO_SECRETS_PREFIX)) {
             add(root, key + strlen(SCENARIO_SECRETS_PREFIX), text);
-        } else if (g_strcmp0(node->key, is_file ? "texts" : "variables") == 0 &&
-                   (is_file || MATCHES(SECRET_NAME, key))) {
+        } else if (strcmp(key, "password") == 0 ||
+                   (g_strcmp0(node->key, is_file ? "texts" : "variables") ==
+                        0 &&
+                    (is_file || MATCHES(SECRET_NAME, key)))) {
             add(root, key, text);
-        } else if (strcmp(key, "password") == 0) {
-            add(root, "password", text);
         } else if (g_ascii_strcasecmp(key, "header.cookie") == 0) {
             add(root, "cookie", text);
         } else if (g_str_has_prefix(key, "header.")) {
@@ -319,33 +278,38 @@ walk(const YamlNode *root, const YamlNode *node, const char *folder,
             const char *blank = strchr(text, ' ');
 
             add_argument(root, strchr(key, '.') + 1, blank ? blank + 1 : text);
-            add_within(root, key, text);
+            guess(root, key, text, SIZE_MAX);
         } else if (!(name &&
                      add_argument(root, name, text + strlen(name) + 1)) &&
                    !(is_word && *previous == '-' && *text != '-' &&
                      !strchr(previous, '=') &&
                      add_argument(root, previous, text)) &&
-                   strpbrk(text, "@=:-") != NULL) {
-            add_within(root, item->key ?: node->key ?: "", text);
+                   strpbrk(text, "@=:-\n") != NULL) {
+            guess(root, item->key ?: node->key ?: "", text, SIZE_MAX);
         }
         previous = text ?: "";
         g_string_append_printf(words, " %s", *key == '\0' ? previous : "");
     }
     if (strchr(words->str, '-') != NULL) {
-        add_options(root, words->str);
+        guess(root, "", words->str, 1);
     }
 }
 
-/* Declares the secret whose placeholder begins at @start. Returns NULL, or what
- * is wrong with it. */
+/* Declares the secret whose placeholder begins at @start of @text, which is at
+ * @path. Returns NULL, or what is wrong with it. */
 static const char *
-declare_one(const YamlNode *root, const char *start, GString *unset)
+declare_one(const YamlNode *root, const char *path, const char *text,
+            const char *start, GString *unset)
 {
     const char *word = start + strlen(DECLARED);
     g_autofree char *name = g_strndup(word, strcspn(word, "}"));
     g_autofree char *listed = g_strconcat(" ", name, " ", NULL);
+    g_autofree char *before = g_strndup(text, (gsize)(start - text));
     const char *value = g_getenv(name) ?: "";
 
+    if (!MATCHES(PLACES, path)) {
+        return "expected a secret only in command, config, variables or texts";
+    }
     if (!MATCHES("^[A-Za-z_]\\w*}", word)) {
         return "expected the name of a variable, as in ${secret:API_TOKEN}";
     }
@@ -358,6 +322,11 @@ declare_one(const YamlNode *root, const char *start, GString *unset)
         return "expected a value of one line, with at most 4096 bytes of UTF-8 "
                "and no blanks around it";
     }
+    if (strchr(value, ' ') && strstr(path, ".config.") &&
+        MATCHES("^[A-Z]+ /\\S*$", before)) {
+        return "but its value has a blank, which ends the path of a request; "
+               "write %20 for it in the value";
+    }
     if (*value == '\0' && strstr(unset->str, listed) == NULL) {
         g_string_append(unset, listed + 1);
     }
@@ -369,57 +338,31 @@ declare_one(const YamlNode *root, const char *start, GString *unset)
     return NULL;
 }
 
-/* Returns true if the placeholder at @start is in the path of a request such as
- * "GET /list", and its value has a blank. The driver ends the path there. */
+/* @above has the keys above @node, each with a dot before it. */
 static bool
-splits_path(const char *text, const char *start)
-{
-    const char *word = start + strlen(DECLARED);
-    g_autofree char *before = g_strndup(text, (gsize)(start - text));
-    g_autofree char *name = g_strndup(word, strcspn(word, "}"));
-
-    return MATCHES("^[A-Z]+ /\\S*$", before) &&
-           strchr(g_getenv(name) ?: "", ' ') != NULL;
-}
-
-/* @path has the keys above @node, each with a dot before it. */
-static bool
-declare_below(const YamlNode *root, const YamlNode *node, GString *path,
+declare_below(const YamlNode *root, const YamlNode *node, const char *above,
               GString *unset, GError **error)
 {
-    size_t length = path->len;
+    g_autofree char *path = g_strjoin(".", above, node->key, NULL);
     bool good = true;
 
-    if (node->key != NULL) {
-        g_string_append_c(path, '.');
-        g_string_append(path, node->key);
-    }
     for (const char *at = node->text;
          good && at != NULL && (at = strstr(at, DECLARED)) != NULL; at++) {
         const char *wrong =
-            MATCHES("^\\.x-|\\.(config|variables|texts)\\.|"
-                    "^\\.(nodes|nodes\\.groups|clients)\\.command$",
-                    path->str)
-                ? declare_one(root, at, unset)
-                : "expected a secret only in command, config, variables or "
-                  "texts";
+            MATCHES(OF_SHELL, at + strlen(DECLARED))
+                ? NULL
+                : declare_one(root, path, node->text, at, unset);
         g_autofree char *place = yaml_tree_place(node, false);
 
-        if (wrong == NULL && strstr(path->str, ".config.") != NULL &&
-            splits_path(node->text, at)) {
-            wrong = "but its value has a blank, which ends the path of a "
-                    "request; write %20 for it in the value";
-        }
         if (!(good = wrong == NULL)) {
             g_set_error(error, YAML_TREE_ERROR, 0, "%s%s: found %.*s}, %s",
-                        place, path->str + (path->len > 0),
+                        place, path + (*path != '\0'),
                         (int)MIN(strcspn(at, "}\n"), 60), at, wrong);
         }
     }
     for (unsigned i = 0; good && i < node->count; i++) {
         good = declare_below(root, node->items[i], path, unset, error);
     }
-    g_string_truncate(path, length);
     return good;
 }
 
@@ -427,10 +370,9 @@ bool
 scenario_secrets_declare(const YamlTree *tree, GError **error)
 {
     const YamlNode *root = yaml_tree_root(tree);
-    g_autoptr(GString) path = g_string_new(NULL);
     g_autoptr(GString) unset = g_string_new(" ");
 
-    if (!declare_below(root, root, path, unset, error)) {
+    if (!declare_below(root, root, "", unset, error)) {
         return false;
     }
     if (unset->len > 1) {
@@ -455,10 +397,19 @@ scenario_secrets_fill(char *text)
     return text;
 }
 
-char *
-scenario_secrets_hide(char *text)
+void
+scenario_secrets_add(Slice password)
 {
-    return scenario_secrets_declared != NULL ? mask_text(text) : text;
+    g_autofree char *text =
+        g_strndup((const char *)password.data, password.size);
+    bool is_new = password.size >= 3 && g_utf8_validate(text, -1, NULL);
+
+    for (const GSList *at = scenario_secrets; is_new && at; at = at->next) {
+        is_new = !g_str_equal(((ScenarioSecret *)at->data)->value, text);
+    }
+    if (is_new) {
+        add(NULL, "password", text);
+    }
 }
 
 void
@@ -469,7 +420,7 @@ scenario_secrets_mask(const YamlTree *tree, const char *path)
     g_autofree char *run = g_build_filename(folder, "run.json", NULL);
 
     if (g_file_test(run, G_FILE_TEST_EXISTS)) {
-        mask_note_source(folder);
+        whole_dir_note_source(folder);
     }
     if (tree != NULL) {
         (void)scenario_secrets_declare(tree, NULL);

@@ -5,6 +5,7 @@
 #ifndef SEEDBED_SCENARIO_SECRETS_H
 #define SEEDBED_SCENARIO_SECRETS_H
 
+#include "nodes/bytes.h"
 #include "sim/scenario/yaml/yaml_tree.h"
 
 /* A variable with the paths of secret files outside /run/secrets. */
@@ -31,9 +32,8 @@ bool scenario_secrets_declare(const YamlTree *tree, GError **error);
 /* Takes @text, and returns it with the values of the declared secrets. The
  * caller owns the result. NULL stays NULL. */
 char *scenario_secrets_fill(char *text);
-/* Takes @text, and returns it masked if a secret is declared. The caller owns
- * the result. Call it before words of the text are rewritten. */
-char *scenario_secrets_hide(char *text);
+/* Gives mask.h a @password that a program has sent. It may be empty. */
+void scenario_secrets_add(Slice password);
 /* Gives all secrets to mask.h. @tree is of the file @path, and may be NULL. */
 void scenario_secrets_mask(const YamlTree *tree, const char *path);
 /* Does so for the scenario of a run @folder. */

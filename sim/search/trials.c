@@ -16,7 +16,6 @@
 #include "sim/util/pinned_file.h"
 #include "sim/util/pool.h"
 #include "sim/util/shell_word.h"
-#include "sim/util/mask.h"
 
 #define TRIALS_ERROR (g_quark_from_static_string("seedbed-trials"))
 
@@ -347,7 +346,7 @@ signature_of_unknown(const char *reason, char text[SIGNATURE_SIZE])
 {
     g_autofree char *plain = signature_of_message(reason);
     g_autofree char *start =
-        g_utf8_make_valid(plain, (gssize)mask_cut(plain, 160));
+        g_utf8_make_valid(plain, (gssize)strnlen(plain, 160));
 
     g_snprintf(text, SIGNATURE_SIZE, TRIALS_UNKNOWN ": %s", start);
 }

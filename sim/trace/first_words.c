@@ -5,11 +5,25 @@
 
 #include <string.h>
 
+#include "sim/util/mask.h"
+
 #define WORDS_MAX 200u
 #define PART_MAX  120u /* leaves room for the parameters of a long query */
 
 #define POSTGRES_START 0x00030000u
 #define POSTGRES_TLS   80877103u
+
+/* Redis's AUTH, HELLO and CONFIG SET; the lines AUTH of Redis and SMTP; and
+ * PostgreSQL's PasswordMessage, unless it has a hash. */
+#define SIZE "\\$\\d+\r\n"
+#define LOGIN                                                                  \
+    "(?si)(?:\\*2\r\n" SIZE "AUTH\r\n" SIZE "|"                                \
+    "\\*(?:3|\\d\r\n" SIZE "HELLO\r\n" SIZE "\\d)\r\n" SIZE "AUTH\r\n" SIZE    \
+    "[^\r]*\r\n" SIZE "|"                                                      \
+    "\\*4\r\n" SIZE "CONFIG\r\n" SIZE "SET\r\n" SIZE                           \
+    "(?:requirepass|masterauth)\r\n" SIZE "|"                                  \
+    "AUTH (?:\\S+ )?(?!(?:LOGIN|PLAIN|\\S+-MD5)\r)|"                           \
+    "p\\x00...(?!md5\\w{32}))\\K[^\\x00\r]+(?=\r\n|\\x00\\z)"
 
 static bool read_http(GString *words, Slice bytes);
 static bool read_redis(GString *words, Slice bytes);
@@ -26,7 +40,7 @@ static uint32_t take_number(Slice *bytes, size_t size);
 Slice
 first_words_part(Slice bytes)
 {
-    Slice start = slice_sub(bytes, 0, PART_MAX + 4), rest = start;
+    Slice start = slice_sub(bytes, 0, PART_MAX + 4 + mask_reach), rest = start;
     size_t method = 0;
 
     if (start.size == bytes.size) {
@@ -44,12 +58,39 @@ first_words_part(Slice bytes)
                : start;
 }
 
+Slice
+first_words_password(Slice bytes)
+{
+    static GRegex *login;
+    g_autoptr(GMatchInfo) match = NULL;
+    int from = 0, to = 0;
+
+    if (bytes.size > 0 && bytes.data[0] != 0 && strchr("*Ap", bytes.data[0])) {
+        login =
+            login
+                ?: g_regex_new(LOGIN, G_REGEX_RAW | G_REGEX_ANCHORED, 0, NULL);
+        if (g_regex_match_full(login, (const char *)bytes.data,
+                               (gssize)bytes.size, 0, 0, &match, NULL)) {
+            g_match_info_fetch_pos(match, 0, &from, &to);
+        }
+    }
+    return slice_sub(bytes, (size_t)from, (size_t)(to - from));
+}
+
 bool
 first_words(GString *out, Slice bytes, bool to_opener)
 {
     g_autoptr(GString) words = g_string_new(NULL);
+    g_autofree char *masked = NULL, *copy = NULL;
+    Slice password;
 
-    bytes = first_words_part(bytes);
+    bytes = mask_message(first_words_part(bytes), &masked);
+    password = to_opener ? slice_text("") : first_words_password(bytes);
+    if (password.size > 0) {
+        copy = g_memdup2(bytes.data, bytes.size);
+        memset(copy + (password.data - bytes.data), '*', password.size);
+        bytes = slice_of(copy, bytes.size);
+    }
     if (bytes.size == 0 ||
         !(read_http(words, bytes) || read_redis(words, bytes) ||
           read_postgres(words, bytes, to_opener) ||
@@ -171,6 +212,8 @@ read_request(GString *words, uint8_t type, Slice body)
         }
         (void)take(&body, 2 * (size_t)take_number(&body, 2)); /* formats */
         put_values(words, body);
+    } else if (type == 'p' && body.size > 1 && body.data[0] == '*') {
+        g_string_append_printf(words, "%spassword ***", before);
     } else if (type == 'X' && body.size == 0) {
         g_string_append_printf(words, "%slogs out", before);
     }

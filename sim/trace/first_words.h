@@ -11,9 +11,12 @@
 /* Appends one line of about 200 printable ASCII characters at most. The
  * protocol is recognised by @bytes alone, on any port. Other plain text is
  * shown as it is. Returns false and appends nothing for all other bytes.
- * @to_opener is true if the server sent them. */
+ * @to_opener is true if the server sent them. Secrets are masked. */
 bool first_words(GString *out, Slice bytes, bool to_opener);
 /* Returns the start of @bytes that has the same first words as all of them. */
 Slice first_words_part(Slice bytes);
+/* Returns the password, if a client's @bytes begin with a login of Redis,
+ * PostgreSQL or SMTP. Otherwise the result is empty. */
+Slice first_words_password(Slice bytes);
 
 #endif

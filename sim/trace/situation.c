@@ -221,8 +221,7 @@ keep_lines(Situation *situation, const char *text)
         char **slot = &situation->lines[situation->line_count++ % LAST_LINES];
 
         g_free(*slot);
-        *slot = g_strndup(text, size > LINE_SHOWN ? mask_cut(text, LINE_SHOWN)
-                                                  : size);
+        *slot = g_strndup(text, MIN(size, LINE_SHOWN));
         text += size + (text[size] == '\n');
         situation->more += situation->held != NULL;
     }

@@ -9,6 +9,7 @@
 #include "sim/companion/trace_words.h"
 #include "sim/engine/tcp.h"
 #include "sim/trace/first_words.h"
+#include "sim/util/mask.h"
 
 /* What to print about the messages of one link. */
 typedef struct Talk {
@@ -129,8 +130,10 @@ print_control(const Talk *talk, const Fact *fact)
 static void
 print_first_line(const Talk *talk, Slice bytes)
 {
+    g_autofree char *copy = NULL;
     size_t size = 0;
 
+    bytes = mask_message(bytes, &copy);
     if (talk->channel == CHANNEL_TCP || talk->channel == CHANNEL_URGENT) {
         g_string_append_printf(talk->line->out, " on stream %s: ",
                                trace_line_stream(talk->link).text);

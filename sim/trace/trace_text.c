@@ -13,6 +13,7 @@
 #include "sim/trace/trace_line.h"
 #include "sim/trace/trace_probe.h"
 #include "sim/trace/trace_talk.h"
+#include "sim/util/mask.h"
 #include "sim/util/shell_word.h"
 
 struct TraceText {
@@ -36,6 +37,8 @@ trace_text_record(TraceText *text, GString *out, const Record *record)
     NodeId self = event_cell(record->event);
     unsigned count = record->fx != NULL ? record->fx->count : 0;
     unsigned first_change = count; /* of a file */
+    const size_t start = out->len;
+    g_autofree char *masked = NULL;
 
     line->out = out;
     line->at = event_at(record->event);
@@ -72,6 +75,10 @@ trace_text_record(TraceText *text, GString *out, const Record *record)
         } else if (effect->kind == EFFECT_READ && i > first_change) {
             print_effect(line, record->input, effect, self);
         }
+    }
+    (void)mask_bytes(slice_of(out->str + start, out->len - start), &masked);
+    if (masked != NULL) {
+        g_string_append(g_string_truncate(out, start), masked);
     }
     line->out = NULL;
 }

@@ -1,74 +1,51 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Longer texts are replaced first, because they may contain shorter ones. */
+/* All secrets are looked for in the unchanged text, so they may overlap. */
 #include "sim/util/mask.h"
 
-#include <glib.h>
-#include <stdbool.h>
-#include <sys/stat.h>
+#include <stdio.h>
 
-/* The fewest bytes that are taken for a part of a secret. */
-#define PART_LEAST      16u
-#define PART_LEAST_DOTS 4u /* beside the dots that show a cut */
+#define ESCAPES      "%\\&+'\""
+#define ESCAPE_SIZE  6u /* as in \u0022 */
+#define OPEN_LEAST   4  /* fewer bytes of a secret may be there by chance */
+#define URL_PASSWORD ":(?:\\\\*/){2}[-\\w.%]*:\\K[^\\s/@\"'<>\\\\]+(?=@)"
 
-static GSList *masks; /* each is a text, a NUL, and its replacement */
+typedef struct Mask {
+    const char *before, *secret, *after; /* interned */
+} Mask;
+
+size_t mask_reach;
+gboolean mask_disabled;
+static GSList *masks[256]; /* by each byte with which they may begin */
 static GSList *spared;
-static bool is_private;
-
-void
-mask_note_source(const char *path)
-{
-    struct stat status;
-
-    is_private |= stat(path, &status) == 0 && (status.st_mode & S_IROTH) == 0;
-}
-
-void
-mask_protect(const char *folder)
-{
-    if (is_private) {
-        (void)chmod(folder, 0700); /* some file systems have no modes */
-    }
-}
-
-static int
-by_length(gconstpointer one, gconstpointer other)
-{
-    return (int)strlen(other) - (int)strlen(one) ?: strcmp(one, other);
-}
 
 void
 mask_add(const char *before, const char *secret, const char *after)
 {
-    g_autofree char *mask = g_strdup_printf("%s%s%s%c%s***%s", before, secret,
-                                            after, 0, before, after);
+    const Mask mask = {g_intern_string(before), g_intern_string(secret),
+                       g_intern_string(after)};
+    const char first = *(*before != '\0' ? before : secret);
+    const size_t size = strlen(before) + strlen(secret) + strlen(after);
+    const GSList *at = masks[(guchar)first];
 
-    if (*secret != '\0' && !g_slist_find_custom(masks, mask, by_length)) {
-        masks = g_slist_insert_sorted(masks, g_steal_pointer(&mask), by_length);
+    while (at != NULL && memcmp(at->data, &mask, sizeof mask) != 0) {
+        at = at->next;
+    }
+    for (int byte = 1; at == NULL && *secret != '\0' && byte < 256; byte++) {
+        if (byte == (guchar)first ||
+            (!g_ascii_isalnum(first) && strchr(ESCAPES, byte) != NULL)) {
+            masks[byte] =
+                g_slist_prepend(masks[byte], g_memdup2(&mask, sizeof mask));
+            mask_reach = MAX(mask_reach, ESCAPE_SIZE * size);
+        }
     }
 }
 
 void
 mask_spare(const char *text)
 {
-    if (*text != '\0' && !g_slist_find_custom(spared, text, by_length)) {
-        spared = g_slist_prepend(spared, g_strdup(text));
+    if (*text != '\0' && !g_slist_find(spared, g_intern_string(text))) {
+        spared = g_slist_prepend(spared, (char *)g_intern_string(text));
     }
-}
-
-/* Returns true if the @length bytes at @at of @text are in a spared text. */
-static bool
-is_spared(const char *text, size_t at, size_t length)
-{
-    for (const GSList *one = spared; one != NULL; one = one->next) {
-        size_t size = strlen(one->data);
-
-        for (size_t i = 0; size > length && i <= MIN(at, size - length); i++) {
-            if (strncmp(text + at - i, one->data, size) == 0) {
-                return true;
-            }
-        }
-    }
-    return false;
 }
 
 /* If @text begins with an escape for the next character of *@secret, moves past
@@ -81,7 +58,14 @@ take_escape(const char *text, const char **secret)
     bool is_byte = at == 0 || text[at] == 'x' || g_ascii_isdigit(text[at]);
     char code[32];
 
-    if (*text == '%') {
+    if (at > 0 && **secret == '\\') {
+        *secret += strspn(*secret, "\\");
+        /* The last backslash may begin the escape of the next character. */
+        return at - (at > 1 && **secret != '\0' && **secret != text[at]);
+    }
+    if (*text == **secret && strchr("'\"", *text) && (*secret)[1] != '\0') {
+        sprintf(code, "%s", **secret == '\'' ? "'\\''" : "\"\"");
+    } else if (*text == '%') {
         sprintf(code, "%%%02x", (unsigned char)**secret);
     } else if (at > 0 && is_byte) {
         sprintf(code, text[at] == 'x' ? "x%02x" : "%03o",
@@ -113,182 +97,149 @@ take_escape(const char *text, const char **secret)
     return at + strlen(code);
 }
 
-/* Returns true if Seedbed may show @shown in place of the byte @own. */
-static inline bool
-stands_for(char shown, char own)
+/* Moves past the start that @text and *@wanted share, and returns the rest of
+ * @text. */
+static const char *
+follow(const char *text, const char **wanted)
 {
-    return shown == '*' ||
-           ((shown == '?' || shown == ' ') && !g_ascii_isprint(own)) ||
-           (shown == '\'' && (own == '`' || own == '"'));
-}
-
-/* Returns true if @text begins with dots that show a cut. They may follow a
- * quote, or the remains of a character. */
-static bool
-begins_with_dots(const char *text)
-{
-    while (g_str_has_prefix(text, "\uFFFD")) {
-        text += strlen("\uFFFD");
-    }
-    text += strspn(text, "\\\" [");
-    text += g_str_has_prefix(text, "&quot;") ? strlen("&quot;") : 0;
-    return g_str_has_prefix(text, "...") || g_str_has_prefix(text, "…");
-}
-
-/* Returns the length of @secret at the start of @text, or 0. A message may have
- * only its beginning, and the kind of a failure has '#' for its numbers. */
-static size_t
-length_at(const char *text, const char *secret, bool may_be_cut)
-{
-    const char *start = secret;
-    size_t at = 0, replaced = 0, size;
-
-    for (size_t escape; *secret != '\0'; at += MAX(escape, 1)) {
-        if ((escape = take_escape(text + at, &secret)) > 0) {
-            continue;
+    for (size_t escape; **wanted != '\0'; text += MAX(escape, 1)) {
+        escape = g_ascii_ispunct(*text) ? take_escape(text, wanted) : 0;
+        if (escape == 0 && *text != **wanted &&
+            (*text != '+' || **wanted != ' ')) {
+            break;
         }
-        if (text[at] == ' ' && text[at + 1] != ' ' && *secret == ' ') {
-            secret += strspn(secret, " \t"); /* traces join white space */
-        } else if (text[at] == *secret || (text[at] == '+' && *secret == ' ')) {
-            secret++;
-        } else if (stands_for(text[at], *secret)) {
-            secret++;
-            replaced++;
-        } else if (text[at] == '#' && g_ascii_isdigit(*secret)) {
-            secret += strspn(secret, G_CSET_DIGITS);
-        } else if (text[at] != '"' || at == 0 || text[at - 1] != '"') {
-            break; /* CSV doubles a quote */
-        }
+        *wanted += escape == 0;
     }
-    if (at - replaced < 3) {
-        return 0;
-    }
-    size = MIN(at, (size_t)(secret - start));
-    return *secret == '\0' ||
-                   (may_be_cut &&
-                    size >= (begins_with_dots(text + at) ? PART_LEAST_DOTS
-                                                         : PART_LEAST))
-               ? at
-               : 0;
+    return text;
 }
 
-/* A quick test that spares most calls of length_at(). */
-static inline bool
-may_begin(char shown, char own)
+/* Returns NULL if @text has no secret. Otherwise returns for each of its @size
+ * bytes whether it belongs to one. A NUL follows them. */
+static bool *
+find(const char *text, size_t size, bool is_open)
 {
-    return shown == own || shown == '%' || shown == '\\' || shown == '#' ||
-           shown == '&' || stands_for(shown, own);
-}
+    static _Thread_local GRegex *url;
+    g_autoptr(GMatchInfo) match = NULL;
+    bool *hidden = NULL;
 
-/* Returns the length of an end of @secret at the start of @text, or 0. */
-static size_t
-length_of_end(const char *text, const char *secret)
-{
-    size_t length = 0;
+    g_assert(text[size] == '\0');
+    for (const char *at = text; mask_reach > 0 && at < text + size; at++) {
+        for (const GSList *one = masks[(guchar)*at]; one; one = one->next) {
+            const Mask *mask = one->data;
+            Mask left = *mask;
+            const char *start = follow(at, &left.before);
+            const char *end =
+                *left.before ? start : follow(start, &left.secret);
+            const char *last = *left.secret ? end : follow(end, &left.after);
 
-    for (size_t left = strlen(secret); length == 0 && left >= PART_LEAST_DOTS;
-         left--, secret++) {
-        length = may_begin(*text, *secret) ? length_at(text, secret, false) : 0;
-    }
-    return length;
-}
-
-/* Returns true if dots that show a cut stand before @at in @text. */
-static inline bool
-follows_dots(const char *text, const char *at)
-{
-    return (at - text >= 3 && memcmp(at - 3, "...", 3) == 0) ||
-           (at - text >= 5 && memcmp(at - 5, "...] ", 5) == 0);
-}
-
-size_t
-mask_cut(const char *text, size_t most)
-{
-    size_t size = strnlen(text, most);
-
-    for (size_t at = size - MIN(size, PART_LEAST - 1);
-         text[size] != '\0' && at < size; at++) {
-        for (const GSList *mask = masks; mask != NULL; mask = mask->next) {
-            if (at + length_at(text + at, mask->data, false) > size) {
-                return at;
+            if ((*left.secret == '\0' && *left.after == '\0') ||
+                (is_open && last == text + size &&
+                 left.secret - mask->secret >= OPEN_LEAST)) {
+                hidden = hidden ?: g_new0(bool, size);
+                memset(hidden + (start - text), true, (size_t)(end - start));
             }
         }
     }
-    return size;
+    for (const GSList *one = spared; hidden && one; one = one->next) {
+        for (const char *at = text; (at = strstr(at, one->data)); at++) {
+            memset(hidden + (at - text), false, strlen(one->data));
+        }
+    }
+    /* A program may have the password of a URL from elsewhere. */
+    if (memchr(text, '@', size) != NULL) {
+        url = url ?: g_regex_new(URL_PASSWORD, G_REGEX_RAW, 0, NULL);
+        g_regex_match_full(url, text, (gssize)size, 0, 0, &match, NULL);
+    }
+    for (int from, to; match != NULL && g_match_info_matches(match) &&
+                       g_match_info_fetch_pos(match, 0, &from, &to);
+         g_match_info_next(match, NULL)) {
+        hidden = hidden ?: g_new0(bool, size);
+        memset(hidden + from, true, (size_t)(to - from));
+    }
+    return hidden;
 }
 
-void
-mask_copy(char *out, const char *text, size_t size)
+static Slice
+hide(Slice earlier, Slice piece, bool is_open, bool keeps_size, char **copy)
 {
-    g_strlcpy(out, text, mask_cut(text, size - 1) + 1);
+    g_autoptr(GString) text =
+        g_string_new_len((const char *)earlier.data, (gssize)earlier.size);
+    g_autofree bool *hidden = NULL;
+    GString *out;
+
+    g_string_append_len(text, (const char *)piece.data, (gssize)piece.size);
+    if (mask_disabled ||
+        (hidden = find(text->str, text->len, is_open)) == NULL) {
+        return piece;
+    }
+    out = g_string_sized_new(piece.size);
+    for (size_t i = earlier.size; i < text->len; i++) {
+        if (!hidden[i] || keeps_size) {
+            g_string_append_c(out, hidden[i] ? '*' : text->str[i]);
+        } else if (i == earlier.size || !hidden[i - 1]) {
+            g_string_append(out, "***");
+        }
+    }
+    piece = slice_of(out->str, out->len);
+    *copy = g_string_free(out, FALSE);
+    return piece;
+}
+
+Slice
+mask_piece(Slice earlier, Slice piece, bool is_open, char **copy)
+{
+    bool is_plain = mask_reach == 0 &&
+                    (piece.size == 0 || !memchr(piece.data, '@', piece.size));
+
+    return is_plain ? piece : hide(earlier, piece, is_open, false, copy);
+}
+
+Slice
+mask_bytes(Slice bytes, char **copy)
+{
+    return mask_piece(slice_text(""), bytes, false, copy);
+}
+
+Slice
+mask_message(Slice bytes, char **copy)
+{
+    return mask_reach > 0 ? hide(slice_text(""), bytes, false, true, copy)
+                          : bytes;
 }
 
 char *
 mask_text(char *text)
 {
-    for (const GSList *mask = masks; mask != NULL; mask = mask->next) {
-        const char *secret = mask->data, *stars = strchr(secret, '\0') + 1;
-        g_autofree char *old = text;
-        size_t length;
-        GString *out = g_string_new(NULL);
+    char *copy = NULL;
 
-        for (const char *at = old; *at != '\0'; at += MAX(length, 1)) {
-            length = may_begin(*at, *secret)
-                         ? length_at(at, secret, *stars == '*')
-                         : 0;
-            if (length == 0 && follows_dots(old, at) && *stars == '*') {
-                length = length_of_end(at, secret);
-            }
-            if (length > 0 && is_spared(old, (size_t)(at - old), length)) {
-                length = 0;
-            }
-            out = length > 0 ? g_string_append(out, stars)
-                             : g_string_append_c(out, *at);
-        }
-        text = g_string_free(out, FALSE);
-    }
-    /* A program may have the password of a URL from elsewhere. */
-    if (strchr(text, '@') != NULL) {
-        g_auto(GStrv) parts = g_regex_split_simple(
-            ":(?:\\\\*/){2}[-\\w.%]*:\\K[^\\s/@\"'<>\\\\]+(?=@)", text,
-            G_REGEX_RAW, 0);
+    (void)mask_bytes(slice_text(text), &copy);
+    g_free(copy != NULL ? text : NULL);
+    return copy ?: text;
+}
 
-        g_free(text);
-        text = g_strjoinv("***", parts);
-    }
-    return text;
+void
+mask_copy(char *out, const char *text, size_t size)
+{
+    g_autofree char *masked = mask_text(g_strdup(text));
+
+    g_strlcpy(out, masked, size);
 }
 
 bool
 mask_hides_difference(const char *one, const char *other)
 {
-    g_autofree char *left = NULL, *right = NULL;
+    g_autoptr(GString) left = NULL, right = NULL;
+    g_autofree char *first = NULL, *second = NULL;
+    const gboolean was_disabled = mask_disabled;
 
     if (strstr(one, "***") == NULL && strstr(other, "***") == NULL) {
         return false;
     }
-    left = mask_text(g_utf8_make_valid(one, -1));
-    right = mask_text(g_utf8_make_valid(other, -1));
-    return g_str_equal(left, right);
-}
-
-static ssize_t
-write_masked(void *to, const char *bytes, size_t size)
-{
-    g_autofree char *text = mask_text(g_strndup(bytes, size));
-
-    return fputs(text, to) >= 0 ? (ssize_t)size : 0;
-}
-
-FILE *
-mask_stdout(void)
-{
-    static FILE *stream;
-
-    if (stream == NULL) {
-        stream = fopencookie(stdout, "w",
-                             (cookie_io_functions_t){.write = write_masked});
-        setlinebuf(stream);
-    }
-    return stream ?: stdout;
+    mask_disabled = false;
+    first = mask_text(g_utf8_make_valid(one, -1));
+    second = mask_text(g_utf8_make_valid(other, -1));
+    mask_disabled = was_disabled;
+    g_string_replace(left = g_string_new(first), "***", "#", 0);
+    g_string_replace(right = g_string_new(second), "***", "#", 0);
+    return g_string_equal(left, right);
 }

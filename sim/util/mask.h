@@ -1,34 +1,40 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The texts that this process keeps out of pages, summaries and JUnit files.
- * Its other results have them, and so may have to be private. */
+/* The secrets that this process keeps out of its output. Only whole secrets are
+ * found, so mask a text before you cut it, or replace some of its bytes. */
 #ifndef SEEDBED_MASK_H
 #define SEEDBED_MASK_H
 
-#include <stdbool.h>
-#include <stdio.h>
+#include <glib.h>
 
-/* Hides @secret from now on, where it stands between @before and @after. Any
- * of its characters may be escaped as in URLs, JSON, HTML, CSV or C, or be
- * replaced as in traces. A part of it is hidden beside dots that show a cut. */
+#include "nodes/bytes.h"
+
+/* The most bytes that a secret may take in a text, or 0 without secrets. */
+extern size_t mask_reach;
+/* True if the user wants to see the secrets. */
+extern gboolean mask_disabled;
+
+/* Hides @secret from now on, where it stands between @before and @after. Its
+ * characters may be escaped as in URLs, JSON, HTML, CSV, C or a shell. */
 void mask_add(const char *before, const char *secret, const char *after);
 /* Shows @text from now on, even if a part of it equals a secret. */
 void mask_spare(const char *text);
-/* Takes @text, and returns it with stars for secrets. The caller owns that. */
+
+/* Takes @text, and returns it with "***" for each secret, and for the password
+ * of any URL. The caller owns the result. */
 char *mask_text(char *text);
-/* Returns how many bytes of @text to keep, at most @most. They do not end with
- * a part of a secret that is too short for mask_text(). A cut without dots
- * needs this. */
-size_t mask_cut(const char *text, size_t most);
-/* Copies @text to @out, which has @size bytes, and cuts it as mask_cut(). */
+/* Masks @text, and copies as much as fits into the @size bytes of @out. */
 void mask_copy(char *out, const char *text, size_t size);
-/* Returns true if one of the texts has stars, and they are equal but for
- * secrets. */
+/* Returns @bytes if they have no secret. Otherwise returns a masked copy, and
+ * sets *@copy to it, which the caller frees. */
+Slice mask_bytes(Slice bytes, char **copy);
+/* Like mask_bytes(), with one star for each byte, so that lengths stay true. */
+Slice mask_message(Slice bytes, char **copy);
+/* Like mask_bytes(), for a @piece of a stream that follows the bytes @earlier.
+ * If it @is_open, it may end in the middle of a secret. Only the first three
+ * bytes of that secret can then stay. */
+Slice mask_piece(Slice earlier, Slice piece, bool is_open, char **copy);
+/* Returns true if one of two kinds of failure has stars, and they are equal but
+ * for secrets. A secret that was taken for a number is '#' in a kind. */
 bool mask_hides_difference(const char *one, const char *other);
-/* Returns a stream to standard output that masks each line. Borrowed. */
-FILE *mask_stdout(void);
-/* If others cannot read @path, this process has private values from now on. */
-void mask_note_source(const char *path);
-/* If it has such values, closes @folder to others. Call it before writing. */
-void mask_protect(const char *folder);
 
 #endif

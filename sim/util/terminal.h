@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Updates a line on a terminal. */
+/* Masks the standard streams, and updates a line on a terminal. */
 #ifndef SEEDBED_TERMINAL_H
 #define SEEDBED_TERMINAL_H
 
 #include <glib.h>
 #include <stdio.h>
 
+/* Sets whether stdout and stderr pass the mask of mask.h, and returns whether
+ * they did. Flush them first. A masked stream has no descriptor. */
+bool terminal_mask(bool masks);
 /* Returns the width of the terminal at descriptor @file in columns, or 0 if it
  * is no terminal. */
 unsigned terminal_width(int file);

@@ -4,7 +4,6 @@
  * the process dies in this moment, the next whole_dir_new() restores it. */
 #include "config.h"
 
-#include "sim/util/mask.h"
 #include "sim/util/whole_dir.h"
 
 #include <dirent.h>
@@ -116,7 +115,7 @@ whole_dir_new(const char *path, const char *marker, GError **error)
         return NULL;
     }
     if (is_result) {
-        mask_protect(dir->partial);
+        whole_dir_protect(dir->partial);
     }
     return dir;
 }
@@ -429,4 +428,22 @@ whole_dir_free(WholeDir *dir)
     g_free(dir->partial);
     g_free(dir->path);
     g_free(dir);
+}
+
+static bool is_private;
+
+void
+whole_dir_note_source(const char *path)
+{
+    struct stat status;
+
+    is_private |= stat(path, &status) == 0 && (status.st_mode & S_IROTH) == 0;
+}
+
+void
+whole_dir_protect(const char *folder)
+{
+    if (is_private) {
+        (void)chmod(folder, 0700); /* some file systems have no modes */
+    }
 }

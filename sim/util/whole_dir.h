@@ -38,5 +38,9 @@ bool whole_dir_finish_result(WholeDir *dir, bool keeps, GError **error);
 char *whole_dir_number(const char *from, const char *path);
 /* Removes the incomplete folder. The path does not change. NULL is allowed. */
 void whole_dir_free(WholeDir *dir);
+/* If others cannot read @path, this process has private values from now on. */
+void whole_dir_note_source(const char *path);
+/* If it has such values, closes @folder to others. Call it before writing. */
+void whole_dir_protect(const char *folder);
 
 #endif

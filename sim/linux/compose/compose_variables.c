@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "nodes/text_start.h"
-#include "sim/util/mask.h"
+#include "sim/util/whole_dir.h"
 
 #define NESTING_MAX 32u
 #define VALUE_MAX   ((size_t)1 << 20) /* bytes */
@@ -219,7 +219,7 @@ compose_variables_read(Compose *compose, const YamlNode *variables,
         }
         return;
     }
-    mask_note_source(path);
+    whole_dir_note_source(path);
     if (strlen(text) != size) {
         compose_tree_fail(compose, &place, "found a NUL byte, expected UTF-8");
     }

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/linux/requests/reader_http.h"
+#include "sim/util/mask.h"
 
 /* A reader that needs more bytes at once is given up. */
 #define UNREAD_MAX (4u << 20)
@@ -34,10 +35,17 @@ struct Conversation {
     ReaderMessage messages[2];
 };
 
-/* Overwrites values as in password=x, "password": "x" and PASSWORD 'x'. */
+/* Overwrites secrets, and values as in password=x, "password": "x" and
+ * PASSWORD 'x'. Findings cut the text later. */
 static void
 hide_passwords(char *text)
 {
+    g_autofree char *masked = NULL;
+
+    (void)mask_message(slice_text(text), &masked);
+    if (masked != NULL) {
+        memcpy(text, masked, strlen(text) + 1);
+    }
     while ((text = strcasestr(text, "password")) != NULL) {
         size_t size;
 

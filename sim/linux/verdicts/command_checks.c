@@ -17,7 +17,6 @@
 #include "sim/linux/verdicts/command_waits.h"
 #include "sim/linux/verdicts/commands_companion.h"
 #include "sim/scenario/scenario_command.h"
-#include "sim/util/mask.h"
 
 #define INIT_TIME (10 * SIM_S) /* as in Maelstrom */
 
@@ -75,10 +74,9 @@ doubt(CommandChecks *self, NodeId id, const char *what, Slice payload,
 {
     g_autofree char *name = command_state_name(self, id);
     g_autofree char *text = commands_companion_clean(payload);
-    g_autofree char *why =
-        g_strdup_printf("%s at %.3f s: %s: %.*s; %s", name,
-                        (double)checks_now(self->checks) / 1e9, what,
-                        (int)mask_cut(text, 300), text, advice);
+    g_autofree char *why = g_strdup_printf(
+        "%s at %.3f s: %s: %.300s; %s", name,
+        (double)checks_now(self->checks) / 1e9, what, text, advice);
 
     checks_doubt(self->checks, why);
 }

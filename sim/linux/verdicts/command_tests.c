@@ -13,7 +13,6 @@
 #include "sim/linux/verdicts/test_tolerance.h"
 #include "sim/linux/verdicts/test_wording.h"
 #include "sim/scenario/scenario_command.h"
-#include "sim/util/mask.h"
 
 typedef struct Judged {
     NodeId client;
@@ -110,8 +109,7 @@ judge_case(CommandTests *tests, NodeId id, const TestCase *one)
         property->tolerated++;
         if (tests->tolerated++ == 0) {
             g_autofree char *line =
-                g_strdup_printf("%s: %.*s", property->name,
-                                (int)mask_cut(message, 160), message);
+                g_strdup_printf("%s: %.160s", property->name, message);
 
             add_line(tests->firsts, "tolerated", line);
             add_line(tests->firsts, "", one->reason);

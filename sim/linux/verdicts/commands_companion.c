@@ -229,8 +229,8 @@ const Companion commands_companion = {
 char *
 commands_companion_clean(Slice bytes)
 {
-    char *text =
-        g_utf8_make_valid((const char *)bytes.data, (gssize)bytes.size);
+    char *text = mask_text(
+        g_utf8_make_valid((const char *)bytes.data, (gssize)bytes.size));
 
     for (char *at = text; *at != '\0'; at++) {
         *at = g_ascii_iscntrl(*at) ? (char)' ' : *at;
@@ -244,7 +244,7 @@ commands_companion_copy(char *out, size_t size, Slice bytes)
     g_autofree char *text = commands_companion_clean(bytes);
     const char *end;
 
-    mask_copy(out, text, size);
+    g_strlcpy(out, text, size);
     (void)g_utf8_validate(out, -1, &end);
     out[end - out] = '\0';
 }

@@ -16,6 +16,7 @@
 #include "sim/scenario/scenario.h"
 #include "sim/util/compare.h"
 #include "sim/util/histogram.h"
+#include "sim/util/mask.h"
 #include "sim/util/wait_trend.h"
 
 #define SCRIPT_METRICS_MAX   128u
@@ -278,8 +279,8 @@ set_place(ScriptChecks *self, NodeId id, char *place)
 static char *
 clean_text(Slice bytes)
 {
-    char *text = g_utf8_make_valid(
-        bytes.size > 0 ? (const char *)bytes.data : "", (gssize)bytes.size);
+    char *text = mask_text(g_utf8_make_valid(
+        bytes.size > 0 ? (const char *)bytes.data : "", (gssize)bytes.size));
 
     for (char *at = text; *at != '\0'; at++) {
         *at = g_ascii_iscntrl(*at) && *at != '\n' ? (char)' ' : *at;

@@ -6,6 +6,7 @@
 #include <time.h>
 
 #include "nodes/hash.h"
+#include "sim/util/mask.h"
 
 #define FIELD_MAX 400                    /* characters */
 #define NEAR_S    (INT64_C(400) * 86400) /* most tokens expire sooner */
@@ -117,7 +118,10 @@ store_rows_free(StoreRows *rows)
 static GString *
 append_readable(GString *row, const char *text)
 {
-    const char *at = text;
+    /* A field that is not cut is masked later, so rows still differ. */
+    const bool is_long = strlen(text) > FIELD_MAX && mask_reach > 0;
+    g_autofree char *masked = is_long ? mask_text(g_strdup(text)) : NULL;
+    const char *at = masked ?: text;
 
     for (unsigned i = 0; *at != '\0' && i < FIELD_MAX; i++) {
         gunichar letter = g_utf8_get_char_validated(at, -1);
@@ -129,7 +133,7 @@ append_readable(GString *row, const char *text)
             g_string_append_printf(row, "\\x%02x", (uint8_t)*at++);
         }
     }
-    if (*at != '\0') {
+    if (*at != '\0' || strcmp(masked ?: text, text) != 0) {
         g_autofree char *hash =
             g_compute_checksum_for_string(G_CHECKSUM_MD5, text, -1);
 

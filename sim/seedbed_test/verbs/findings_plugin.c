@@ -36,7 +36,7 @@ write_test(const SweepOutput *output, const char *out,
     if (findings != NULL && output->json) {
         puts(json);
     } else if (findings != NULL && !output->quiet) {
-        findings_print(mask_stdout(), findings);
+        findings_print(stdout, findings);
     }
     return good ? findings->verdict : RUN_INTERNAL;
 }

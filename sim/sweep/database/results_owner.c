@@ -11,8 +11,8 @@
 
 #include "sim/sweep/database/results_private.h"
 #include "sim/util/git_ignore.h"
-#include "sim/util/mask.h"
 #include "sim/util/own_files.h"
+#include "sim/util/whole_dir.h"
 
 #define GATE 0
 
@@ -51,7 +51,7 @@ results_owner_new(const char *folder, GError **error)
         /* Another process may have replaced the folder while this one
          * waited. */
     } while (!results_owner_has_folder(owner));
-    mask_protect(folder);
+    whole_dir_protect(folder);
     git_ignore_folder(folder);
     own_files_add(folder, owner->path, NULL);
     return owner;

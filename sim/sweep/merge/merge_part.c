@@ -14,7 +14,7 @@
 #include "sim/sweep/sweep_vary.h"
 #include "sim/util/arguments.h"
 #include "sim/scenario/plan_draw.h"
-#include "sim/util/mask.h"
+#include "sim/util/whole_dir.h"
 
 const char *const merge_part_build_values[] = {"build", "files_hash", "against",
                                                NULL};
@@ -75,7 +75,7 @@ merge_part_open(const MergePart *part, GError **error)
                     part->folder);
         return NULL;
     }
-    mask_note_source(part->folder);
+    whole_dir_note_source(part->folder);
     return results_open(path, false, error);
 }
 

@@ -117,7 +117,7 @@ nodes:
       sleep("50 ms")
     end
     local stream = connect("n3:7000")
-    stream:write("\0\1\255secret")
+    stream:write("\0\1\255Made-Up")
     receive()
 expect: {criteria: [steps >= 100]}
 END
@@ -128,10 +128,10 @@ says_not 'fault 1 \('
 stalls decoy.yaml "$decoy, {at: 2 s, kind: kill, nodes: n3, for: 200 ms}" 'a fault is over, .*'
 says '^  needs +fault 2 \(kill n3\), at 2.000 s; it ends at 2.200 s$'
 says '^  last sent n1 to n3 at 2\..*"work"; lost: fault 2 .*; nothing since$'
-expect 1 "$seedbed" run decoy.yaml --no-out --set nodes.config.limit=40 --set "faults.timed=[$decoy]"
+expect 1 "$seedbed" run decoy.yaml --no-out --set nodes.config.limit=40 --set "faults.timed=[$decoy]" --set nodes.config.password=Made-Up
 says '^  cause +work is left undone, even without faults$'
-# Bytes in hex would hide a secret from the masks.
-says '^  last sent n1 to n3 at [0-9.]+ s: message [0-9]+ bytes; nothing since$'
+# A secret is masked before its bytes are shown in hex.
+says '^  last sent n1 to n3 at [0-9.]+ s: message 10 bytes: 00 01 ff( 2a){7}; nothing since$'
 expect 1 "$seedbed" run decoy.yaml --no-out --set 'nodes.script=sleep("3 s") send(4, "last")' \
     --set 'clients=[{script: count("steps") receive()}]'
 says '^  period +3.000 s to 8.000 s$'

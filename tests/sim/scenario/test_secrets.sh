@@ -18,7 +18,7 @@ expect 254 "$seedbed" sweep --out ../sweep --resume "$@" --token zebra-f
 expect 1 "$seedbed" sweep --out ../sweep --resume "$@"
 cd .. && expect 1 "$seedbed" merge all sweep --junit all.xml
 grep -qF -- '--pass *** --keys 5 --token-file my-path --no-auth my-test --key a.pem' sweep/failures/*/report.html || fail "wrong masks"
-expect 0 "$seedbed" pack sweep --out whole
+expect 0 "$seedbed" pack sweep --with-secrets --out whole
 grep -q 'holds secrets.* API_TOKEN' "$folder/stderr" || fail "pack is silent"
 expect 0 "$seedbed" pack sweep --no-secrets --out sent
 grep -q 'a replay needs.* MAIL' "$folder/stderr" || fail "pack names no variable"
@@ -39,6 +39,18 @@ expect 1 "$seedbed" replay sent/*.gz
 says '^the same'
 expect 1 "$seedbed" retest sent/*.gz --jobs 1 --repeat 1
 says_not 'another way'
+
+# An image has a copy of a secret.
+printf '%s\n' "c 755 0 bin/busybox $busybox" 'f 644 0 token zebra-in-image' |
+    /usr/bin/python3 -S "$srcdir/tests/sim/linux/make_image.py" oci box own:1 '{}' >/dev/null
+echo '{duration: 1 s, nodes: {count: 1, image: "own:1", command: [/bin/busybox, cat, /token, /missing], variables: {OWN_TOKEN: zebra-in-image}}}' >image.yaml
+expect 1 "$seedbed" run image.yaml --out image
+touch -d 2020-01-01 "$XDG_CACHE_HOME"/seedbed/images/layers/*/* "$XDG_CACHE_HOME"/seedbed/images/layers/*
+expect 0 "$seedbed" pack image --images
+tar -xzOf image.tar.gz >unpacked
+expect 1 grep -ao zebra-in unpacked image/output.txt
+expect 1 env OWN_TOKEN=zebra-in-image XDG_CACHE_HOME="$folder/empty" SEEDBED_IMAGES= "$seedbed" replay image.tar.gz
+says '^the same'
 
 # Secrets in headers, in the kind of a failure, and in --vary.
 unset API_TOKEN AUTHORIZATION

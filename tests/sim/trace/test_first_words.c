@@ -19,7 +19,12 @@ static const struct {
      "SET a (2 bytes)"},
     {BYTES("-ERR no\r\n$-1\r\n*0\r\n:7\r\n"), true, "ERR no (nil) (empty) 7"},
     {BYTES("\0\0\0\22\0\3\0\0user\0ann\0\0"), false, "logs in: user ann"},
-    {BYTES("p\0\0\0\7pw\0"), false, ""},
+    {BYTES("p\0\0\0\7pw\0"), false, "password ***"},
+    {BYTES("*2\r\n$4\r\nAUTH\r\n$2\r\npw\r\n"), false, "AUTH **"},
+    {BYTES("*4\r\n$6\r\nconfig\r\n$3\r\nset\r\n$10\r\nmasterauth\r\n$"
+           "2\r\npw\r\n"),
+     false, "config set masterauth **"},
+    {BYTES("AUTH LOGIN\r\n"), false, "AUTH LOGIN"},
     {BYTES("Q\0\0\0\13COMMIT\0"), false, "COMMIT"},
     {BYTES("P\0\0\0\17\0CALL $1\0\0\0"
            "B\0\0\0\25\0\0\0\0\0\2\0\0\0\1a\377\377\377\377\0\0S\0\0\0\4"),

@@ -62,7 +62,7 @@ expect 1 "$seedbed" merge merged sweep
 expect 1 "$seedbed" retest run --jobs 1 --repeat 1 --out again
 expect 0 "$seedbed" shrink run --jobs 1 --out small
 expect 1 "$seedbed" run run/scenario.yaml --out second
-expect 0 "$seedbed" pack run
+expect 0 "$seedbed" pack run --with-secrets
 grep -q 'run.tar.gz is private' "$folder/stderr" || fail "pack is silent"
 has_mode 600 run.tar.gz
 chmod 644 run.tar.gz

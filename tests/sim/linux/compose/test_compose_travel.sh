@@ -85,10 +85,10 @@ nowhere own-content "$XDG_CACHE_HOME"
 
 # A file of an image that is newer than its layer counts as damaged.
 touch -d 2020-01-01 "$XDG_CACHE_HOME"/seedbed/images/layers/*/*
-expect 0 "$seedbed" pack out/compose/sweep --images --out ../archives
+expect 0 "$seedbed" pack out/compose/sweep --images --with-secrets --out ../archives
 expect 254 "$seedbed" pack "$run" --out compose.yaml
 expect 254 "$seedbed" pack "$run" --out "$run/a.tar.gz"
-expect 0 "$seedbed" pack "$run/"
+expect 0 "$seedbed" pack "$run/" --with-secrets
 [ "$(stat -c %a "$run.tar.gz")" = 600 ] || fail "an archive with a key is public"
 mv "$run.tar.gz" ../elsewhere/bare.tar.gz
 mv ../archives/*.tar.gz ../elsewhere/run.tar.gz
