@@ -51,17 +51,6 @@ client_answered(uint64_t outcome)
     return outcome == CLIENT_OK || outcome == CLIENT_MISMATCH;
 }
 
-/* Returns true if the @values of PROBE_CLIENT_OUTCOME count as a success in
- * metrics. A full queue of tasks does not: that mismatch has a reason as its
- * value. */
-static inline bool
-client_served(const uint64_t *values)
-{
-    return client_answered(values[1]) &&
-           !(values[1] == CLIENT_MISMATCH && values[2] == CLIENT_TASK &&
-             !values[3]);
-}
-
 /* Added to the operation of an invocation: a CAS expects that the key is
  * absent. */
 #define CLIENT_EXPECTS_ABSENT 256u
@@ -71,5 +60,13 @@ client_served(const uint64_t *values)
  * strings. The models `counter` and `set` need it, because their reads are told
  * a number and a list. The key is always a string. */
 #define CLIENT_JSON 512u
+
+/* Added to the operation of an invocation: the user has not asked for it, as
+ * with a poll. It is in the history, but in no metric or criterion. */
+#define CLIENT_FILLER 2048u
+
+/* Added to the operation of an invocation: it has no condition. So
+ * CLIENT_MISMATCH is a refusal, and counts as a failure. */
+#define CLIENT_UNCONDITIONAL 4096u
 
 #endif

@@ -216,7 +216,7 @@ begin(ClientLoop *loop, unsigned number, Effects *fx)
     loop->protocol->next(loop->client, &call, &loop->dice);
     process->state = PROCESS_HELD;
     process->doubtful = false;
-    process->operation = call.operation;
+    process->operation = call.operation & CLIENT_OPERATION_MAX;
     process->deadline = loop->now + loop->timeout;
     process->stale_at = loop->now + loop->timeout / 2;
     process->id = call.id;

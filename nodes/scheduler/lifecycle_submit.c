@@ -102,8 +102,8 @@ admit(Change *change, const TaskSpec *spec)
     if (spec->cron[0] != '\0' ? board->head->counts[TASK_RECURRING] >= limit
                               : board_is_full(board)) {
         lifecycle_refuse(change,
-                         TASK_QUEUE_FULL " (queue_max is %" PRIu64
-                                         "); try again later, or cancel tasks",
+                         "the queue is full (queue_max is %" PRIu64
+                         "); try again later, or cancel tasks",
                          limit);
     } else if (is_behind(board, spec->submitter)) {
         lifecycle_refuse(change,

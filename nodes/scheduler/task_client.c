@@ -4,8 +4,6 @@
  * operation in the history. */
 #include "nodes/scheduler/task_client.h"
 
-#include <string.h>
-
 #include "nodes/bugs.h"
 #include "nodes/client_loop_demand.h"
 
@@ -74,7 +72,8 @@ void
 task_client_ask(TaskClient *client, ClientCall *call, TaskRequest request)
 {
     request.id = call->id;
-    call->operation = CLIENT_TASK;
+    call->operation |=
+        CLIENT_TASK | (request.verb == TASK_SUBMIT ? CLIENT_UNCONDITIONAL : 0);
     call->key = slice_text(task_wire_verbs[request.verb]);
     if (request.verb != TASK_SUBMIT || request.session != 0) {
         pack(client, call, &request);
@@ -84,15 +83,6 @@ task_client_ask(TaskClient *client, ClientCall *call, TaskRequest request)
         join_session(client, call, &request);
         pack(client, call, &request);
     }
-}
-
-static bool
-is_full(const ServiceReply *reply)
-{
-    size_t size = strlen(TASK_QUEUE_FULL);
-
-    return reply->status == SERVICE_MISMATCH && reply->value.size >= size &&
-           memcmp(reply->value.data, TASK_QUEUE_FULL, size) == 0;
 }
 
 static void
@@ -107,10 +97,6 @@ answer(void *self, ServiceReply *reply, Effects *fx)
         client->opener = 0;
         /* The opener now waits to be sent, so the loop ignores @reply. */
         release(client);
-    }
-    if (is_full(reply)) { /* see client_served() */
-        client_loop_end_at(client->service.loop, reply->id, CLIENT_MISMATCH,
-                           &reply->value, reply->index, fx);
     }
     reply->absent = true; /* the history shows no other value */
 }

@@ -357,6 +357,7 @@ next(void *self, ClientCall *call, Stream *dice)
 
     if (load->submitted == load->tasks) {
         request = task_wire_ask(TASK_GET, load->latest);
+        call->operation = CLIENT_FILLER;
     } else if (load->latest > 0 && is_chosen(load->reading, dice)) {
         request = draw_read(load, dice);
     } else if (load->latest > 0 && happens(load->cancelled, dice)) {

@@ -43,9 +43,6 @@ typedef Seedbed__Scheduler__Request TaskRequest;
 typedef Seedbed__Scheduler__Receipt TaskReceipt;
 typedef Seedbed__Scheduler__Event TaskEvent;
 
-/* Begins the reason why a submission is refused for lack of room. */
-#define TASK_QUEUE_FULL "the queue is full"
-
 typedef enum TaskVerb {
     /* From clients. The value of SERVICE_MISMATCH is the reason. */
     TASK_LIST, /* without output */

@@ -395,6 +395,19 @@ checks_totals(const Checks *checks, bool user, MetricsEach function, void *data)
 }
 
 void
+checks_limits(const Checks *checks, bool user, MetricsLimit function,
+              void *data)
+{
+    EACH_READER(reader, checks->counters)
+    {
+        if (reader->family->limits != NULL &&
+            reader->family->user_totals == user) {
+            reader->family->limits(reader->state, function, data);
+        }
+    }
+}
+
+void
 checks_want_charts(Checks *checks)
 {
     checks->drawing = true;

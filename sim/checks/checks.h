@@ -87,6 +87,8 @@ typedef struct CheckFamily {
     /* Reports what the family has counted, for run.json and for criteria. */
     void (*totals)(const void *family, MetricsEach function, void *data);
     bool user_totals; /* a user has named them, so they replace built-in ones */
+    /* Reports the totals that are quantiles of waits as criteria judge them. */
+    void (*limits)(const void *family, MetricsLimit function, void *data);
     /* Reports the result for the key of `expect` that the family judges, when
      * the run is over. @result is all 0 before. */
     void (*result)(const void *family, CriterionResult *result);
@@ -138,6 +140,9 @@ void checks_finish(Checks *checks, SimTime at);
 const GPtrArray *checks_violations(const Checks *checks); /* Violation */
 /* Reports the totals of the active families whose `user_totals` is @user. */
 void checks_totals(const Checks *checks, bool user, MetricsEach function,
+                   void *data);
+/* Like checks_totals(), for CheckFamily.limits. */
+void checks_limits(const Checks *checks, bool user, MetricsLimit function,
                    void *data);
 /* Fills in the results of all active families that have one. Returns how
  * many. */

@@ -38,7 +38,7 @@ criteria_observe(Criteria *criteria, const Record *record)
         on_fact(criteria, &record->facts[i]);
     }
     for (unsigned i = 0; i < record->operation_count; i++) {
-        if (record_administers(&record->operations[i])) {
+        if (!record_requested(&record->operations[i])) {
             continue;
         }
         if (record->operations[i].ends) {
@@ -132,10 +132,9 @@ on_end(Criteria *criteria, const RecordOperation *operation)
 {
     Bucket *bucket = &criteria->buckets[criteria->bucket];
     SimTime began = operation->began;
-    const uint64_t *values = operation->probe->probe.values;
-    bool ok = client_served(values);
+    bool ok = record_served(operation);
 
-    if (client_answered(values[1])) {
+    if (ok) {
         come_true(criteria, CRITERION_PROGRESS, began);
     }
     if (!criteria->windows) {
@@ -381,10 +380,9 @@ measured_well(const Criteria *criteria, const Criterion *one)
         all = 1;
         break;
     default:
-        all = criteria->ok;
-        value = one->ppm == CRITERION_MEAN
-                    ? histogram_mean(criteria->latency)
-                    : histogram_quantile(criteria->latency, one->ppm);
+        all = one->served ? criteria->ok : all;
+        value = histogram_with_endless(criteria->latency, one->ppm,
+                                       all - criteria->ok);
     }
     return all > 0 &&
            (one->at_least ? value >= one->bound : value <= one->bound);

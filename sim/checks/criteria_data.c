@@ -9,6 +9,8 @@
 
 /* With this prefix, the totals have each metric of a user again. */
 #define OF_USER "user "
+/* With this prefix, they have a WaitLimit instead of a number. */
+#define OF_LIMIT "limit "
 
 static const char *lack_of_operations(const Criterion *criterion,
                                       GHashTable *totals);
@@ -110,7 +112,9 @@ lack_of_operations(const Criterion *criterion, GHashTable *totals)
     if (ended == 0) {
         return "no operation ended";
     }
-    return ok == 0 && (criterion->subject == CRITERION_LATENCY ||
+    return ok == 0 && (criterion->served ||
+                       (criterion->subject == CRITERION_LATENCY &&
+                        criterion->at_least) ||
                        criterion->subject == CRITERION_MESSAGES)
                ? "no operation succeeded"
                : NULL;
@@ -191,6 +195,28 @@ lack_of_end(const Criterion *criterion, GHashTable *totals)
                                totals);
 }
 
+/* Returns NULL if the metric of @criterion has no WaitLimit. A lower bound is
+ * judged by the metric itself, so that unserved operations cannot meet it. */
+static const WaitLimit *
+limit_of(const Criterion *criterion, GHashTable *totals)
+{
+    g_autofree char *name = g_strconcat(OF_LIMIT, criterion->metric, NULL);
+
+    return criterion->served || !criterion->at_least
+               ? g_hash_table_lookup(totals, name)
+               : NULL;
+}
+
+uint64_t
+criteria_data_value(const Criterion *criterion, GHashTable *totals)
+{
+    const WaitLimit *limit = limit_of(criterion, totals);
+
+    return limit == NULL       ? criteria_data_total(totals, criterion->metric)
+           : criterion->served ? limit->served
+                               : limit->least;
+}
+
 static const char *
 lack_of_metric(const Criterion *criterion, const ClusterView *view,
                GHashTable *totals)
@@ -207,8 +233,18 @@ lack_of_metric(const Criterion *criterion, const ClusterView *view,
                                               METRIC(failover_open_ns)};
     const char *name = criterion->metric;
     g_autofree char *of_user = g_strconcat(OF_USER, name, NULL);
+    const WaitLimit *limit = limit_of(criterion, totals);
     const MetricRow *metric;
 
+    if (criterion->served) {
+        return limit == NULL || limit->served == STEADY_NONE
+                   ? "no served operation has such a latency"
+                   : NULL;
+    }
+    if (limit != NULL &&
+        (limit->least > criterion->bound || limit->most <= criterion->bound)) {
+        return NULL;
+    }
     if (g_hash_table_contains(totals, of_user)) {
         return has_passed(criterion, total_of(totals, name))
                    ? NULL
@@ -252,11 +288,6 @@ lack_of_metric(const Criterion *criterion, const ClusterView *view,
 
         return reason != NULL ? reason : lack_of_end(criterion, totals);
     }
-    if (g_str_has_prefix(name, "latency_")) {
-        return criteria_data_total(totals, METRIC(operations_ok)) == 0
-                   ? "no operation succeeded"
-                   : NULL;
-    }
     for (unsigned i = 0; (metric = companion_metric(i)) != NULL; i++) {
         if (metric->stated && strcmp(name, metric->name) == 0 &&
             criteria_data_total(totals, name) == 0) {
@@ -290,9 +321,18 @@ static void
 add_of_user(void *totals, const char *name, uint64_t value)
 {
     g_autofree char *of_user = g_strconcat(OF_USER, name, NULL);
+    g_autofree char *of_limit = g_strconcat(OF_LIMIT, name, NULL);
 
     add(totals, name, value);
     add(totals, of_user, value);
+    g_hash_table_remove(totals, of_limit); /* of the metric that it replaces */
+}
+
+static void
+add_limit(void *totals, const char *name, WaitLimit limit)
+{
+    g_hash_table_replace(totals, g_strconcat(OF_LIMIT, name, NULL),
+                         g_memdup2(&limit, sizeof(limit)));
 }
 
 GHashTable *
@@ -303,9 +343,12 @@ criteria_data_totals(const Metrics *metrics, const Checks *checks)
 
     if (metrics != NULL) {
         metrics_each(metrics, add, totals);
+        metrics_limits(metrics, add_limit, totals);
     }
     checks_totals(checks, false, add, totals);
+    checks_limits(checks, false, add_limit, totals);
     checks_totals(checks, true, add_of_user, totals);
+    checks_limits(checks, true, add_limit, totals);
     return totals;
 }
 

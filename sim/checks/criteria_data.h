@@ -24,5 +24,7 @@ const char *criteria_data_missed(const Criterion *criterion,
 /* Returns true if @criterion can hold only if an operation ended after the
  * start of the cluster. */
 bool criteria_data_is_steady(const Criterion *criterion);
+/* Returns the value of @criterion, which is about a metric. */
+uint64_t criteria_data_value(const Criterion *criterion, GHashTable *totals);
 
 #endif

@@ -196,17 +196,16 @@ judge_whole(const Criteria *criteria, const Item *item, CriterionResult *result)
     result->measured = measure(criteria, one);
     result->holds = one->at_least ? result->measured >= one->bound
                                   : result->measured <= one->bound;
-    value = criterion_measured_text(one->unit, result->measured, one->bound);
+    if (result->measured == HISTOGRAM_ENDLESS) {
+        value =
+            g_strdup("endless, because too many operations were not served");
+        g_strlcpy(result->lacks, value, sizeof(result->lacks));
+    } else {
+        value =
+            criterion_measured_text(one->unit, result->measured, one->bound);
+    }
     g_snprintf(result->said, sizeof(result->said), "%s: it was %s",
                result->text, value);
-    if (one->subject == CRITERION_LATENCY && result->holds && !one->at_least &&
-        criteria_data_total(criteria->totals,
-                            METRIC(steady_latency_max_open_ns)) > one->bound) {
-        g_strlcpy(result->lacks,
-                  "operations that got no answer are left out (see "
-                  "steady-latency.p99)",
-                  sizeof(result->lacks));
-    }
 }
 
 static void
@@ -245,6 +244,26 @@ judge_within(const Criteria *criteria, unsigned number, CriterionResult *result)
                event, (double)item->broken_since / 1e9);
 }
 
+/* Most runs end during an ordinary operation. So an open one is endless only if
+ * it is already above the bound, and for the mean only if it seems to hang. */
+static uint64_t
+measure_latency(const Criteria *criteria, const Criterion *one)
+{
+    const Metrics *metrics = criteria->metrics;
+    bool highest = one->ppm == CRITERION_MAX;
+    SimTime patience = highest || one->at_least ? SIM_NEVER : one->bound;
+    SimTime hang = OUTAGE_MIN + metrics_served_latency(metrics, CRITERION_MAX);
+    SimTime value = one->served ? metrics_served_latency(metrics, one->ppm)
+                                : metrics_latency(metrics, one->ppm,
+                                                  one->ppm == CRITERION_MEAN
+                                                      ? MAX(patience, hang)
+                                                      : patience);
+
+    return highest ? MAX(value, criteria_data_total(criteria->totals,
+                                                    METRIC(open_max_ns)))
+                   : value;
+}
+
 /* Returns the value for the whole run, or 0 if there was nothing to measure. */
 static uint64_t
 measure(const Criteria *criteria, const Criterion *one)
@@ -253,7 +272,7 @@ measure(const Criteria *criteria, const Criterion *one)
     SteadyFigures steady;
 
     if (one->subject == CRITERION_METRIC) {
-        return criteria_data_total(criteria->totals, one->metric);
+        return criteria_data_value(one, criteria->totals);
     }
     steady = metrics_steady(criteria->metrics);
     switch (one->subject) {
@@ -266,11 +285,7 @@ measure(const Criteria *criteria, const Criterion *one)
         return steady.throughput_milli != STEADY_NONE ? steady.throughput_milli
                                                       : 0;
     case CRITERION_LATENCY:
-        return MAX(
-            metrics_latency(criteria->metrics, one->ppm),
-            one->ppm == CRITERION_MAX
-                ? criteria_data_total(criteria->totals, METRIC(open_max_ns))
-                : 0);
+        return measure_latency(criteria, one);
     case CRITERION_MESSAGES:
         return criteria_ratio(
             criteria_data_total(criteria->totals, METRIC(messages_sent)), ok,

@@ -73,9 +73,9 @@ criterion_read_measure(const char *word, bool any, Criterion *criterion)
     /* Only some quantiles of the latency are metrics. */
     if (criterion->subject == CRITERION_LATENCY) {
         return criterion->ppm == CRITERION_MAX ||
-               strcmp(criterion_long_name(word), word) != 0;
+               metrics_is_built_in(criterion_long_name(word));
     }
-    return criterion->subject >= CRITERION_AVAILABILITY;
+    return criterion->subject >= CRITERION_AVAILABILITY && !criterion->served;
 }
 
 bool
@@ -164,6 +164,13 @@ parse(const char *text, bool any, Criterion *criterion, GError **error)
 static bool
 read_subject(const char *word, bool any, Criterion *criterion, GError **error)
 {
+    if (!criterion->served && g_str_has_prefix(word, CRITERION_SERVED)) {
+        criterion->served = true;
+        return read_subject(word + strlen(CRITERION_SERVED), any, criterion,
+                            error) &&
+               (criterion->unit == CRITERION_DURATION ||
+                fail(error, word, "a latency after " CRITERION_SERVED));
+    }
     for (unsigned i = 0; i < G_N_ELEMENTS(subjects); i++) {
         if (strcmp(subjects[i].name, word) == 0 &&
             subjects[i].subject != CRITERION_LATENCY) {
@@ -230,6 +237,10 @@ criterion_long_name(const char *name)
 {
     const MetricRow *row;
 
+    /* These metrics cover only the served operations. */
+    if (g_str_has_prefix(name, CRITERION_SERVED "latency")) {
+        name += strlen(CRITERION_SERVED);
+    }
     for (unsigned i = 0; (row = metrics_any_row(i)) != NULL; i++) {
         if (g_strcmp0(row->short_name, name) == 0) {
             return row->name;
@@ -274,6 +285,13 @@ read_metric(const char *word, bool any, Criterion *criterion)
     criterion->subject = CRITERION_METRIC;
     criterion->unit = units[metric_row_unit(row.unit)->kind];
     g_strlcpy(criterion->metric, name, sizeof(criterion->metric));
+    if (g_str_has_prefix(name, "latency_") && metrics_is_built_in(name)) {
+        criterion->subject = CRITERION_LATENCY;
+        return read_quantile(row.short_name != NULL
+                                 ? row.short_name + strlen("latency.")
+                                 : "max",
+                             criterion);
+    }
     return true;
 }
 
@@ -390,14 +408,15 @@ type_of(CriterionUnit unit)
 char *
 criterion_text(const Criterion *criterion)
 {
-    GString *text = g_string_new(NULL);
+    GString *text = g_string_new(criterion->served ? CRITERION_SERVED : "");
+    bool named = criterion->metric[0] != '\0';
 
-    for (unsigned i = 0; i < G_N_ELEMENTS(subjects); i++) {
+    for (unsigned i = 0; !named && i < G_N_ELEMENTS(subjects); i++) {
         if (subjects[i].subject == criterion->subject) {
             g_string_append(text, subjects[i].name);
         }
     }
-    if (criterion->subject == CRITERION_METRIC) {
+    if (named) {
         g_string_append(text, criterion->by_key
                                   ? criterion->metric
                                   : criterion_short_name(criterion->metric));

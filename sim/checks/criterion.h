@@ -7,10 +7,11 @@
  *                                      without the start (steady.h)
  *   error-rate <= 1%                   (failed + unknown) / attempted
  *   throughput >= 50/s                 operations that ended ok
- *   latency.p99 <= 200 ms              of those; also .p50, .p99.9, .mean, and
- *                                      .max, which includes open ones
- *   steady-latency.p99 <= 200 ms       without the start, and with operations
- *                                      that got no answer; also .p50 and .max
+ *   latency.p99 <= 200 ms              an operation that was not served counts
+ *                                      as endless; also .p99.9, .mean and .max
+ *   steady-latency.p99 <= 200 ms       without the start; also .p50 and .max
+ *   served-latency.p99 <= 200 ms       of only the served ones; the prefix fits
+ *                                      each latency that has a WaitLimit
  *   messages-per-operation <= 40       sent, for each that ended ok
  *   leaders-per-term <= 1              the most in any term
  *   memory <= 16 MiB                   the most a leader had not committed yet
@@ -81,6 +82,8 @@ typedef enum CriterionEvent {
 
 #define CRITERION_WINDOW SIM_S
 
+#define CRITERION_SERVED "served-"
+
 /* Used instead of a quantile. */
 #define CRITERION_MAX  1000000u
 #define CRITERION_MEAN 1000001u
@@ -89,7 +92,8 @@ typedef struct Criterion {
     CriterionSubject subject;
     CriterionUnit unit;
     unsigned ppm; /* LATENCY: the quantile in millionths, or MEAN */
-    char metric[METRICS_NAME_SIZE]; /* METRIC */
+    char metric[METRICS_NAME_SIZE]; /* METRIC; LATENCY if its text has a key */
+    bool served;                    /* its text begins with CRITERION_SERVED */
     bool by_key; /* METRIC: its text has this name and not the short one */
     bool at_least;
     uint64_t bound; /* in the unit */

@@ -357,7 +357,6 @@ print_takeover(FILE *stream, const RunResult *result)
 {
     uint64_t takeover = run_metric(result, METRIC(takeover_max_ns));
     uint64_t whole = run_metric(result, METRIC(failover_time_max_ns));
-    bool idle = run_metric(result, METRIC(failover_time_max_idle_ns)) > 0;
 
     if (whole == 0) {
         return;
@@ -365,16 +364,14 @@ print_takeover(FILE *stream, const RunResult *result)
     fprintf(stream,
             "  failover    after the loss of a leader: takeover-time %s%.3f s",
             at_least(result, METRIC(takeover_max_ns)), (double)takeover / 1e9);
-    if (!idle) {
-        fprintf(stream, ", failover-time %s%.3f s",
-                at_least(result, METRIC(failover_time_max_ns)),
-                (double)whole / 1e9);
-    }
+    fprintf(stream, ", failover-time %s%.3f s",
+            at_least(result, METRIC(failover_time_max_ns)),
+            (double)whole / 1e9);
     fputs(whole != run_metric(result, METRIC(failover_time_mean_ns))
               ? " (the longest)\n"
               : "\n",
           stream);
-    if (!idle && whole > 2 * takeover && whole - takeover >= OUTAGE_MIN) {
+    if (whole > 2 * takeover && whole - takeover >= OUTAGE_MIN) {
         fputs("              most of that came after the election: see the "
               "clients' timeout and retry\n",
               stream);
@@ -432,7 +429,8 @@ print_criteria(FILE *stream, const char *heading, const CriterionResult *all,
             value = g_strconcat("not judged", one->lacks[0] != '\0' ? ", " : "",
                                 one->lacks, NULL);
         } else if (one->measured == UINT64_MAX) {
-            value = g_strdup("not in time");
+            value =
+                g_strdup(one->lacks[0] != '\0' ? one->lacks : "not in time");
         } else {
             g_autofree char *text =
                 criterion_measured_text(one->unit, one->measured, one->bound);

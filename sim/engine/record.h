@@ -90,6 +90,7 @@ typedef struct Fact {
         struct { /* CLOCK: against the true time; may be negative */
             int64_t ahead_ns, drift_ppb;
         };
+        int64_t amount; /* FAULT, HEAL: of the fault. Not part of the digest */
     };
     Token token;
     const Slice *files; /* SYNC: file names; none: only the directory */
@@ -109,7 +110,8 @@ typedef struct Fact {
 typedef struct RecordOperation {
     const Effect *probe; /* PROBE_CLIENT_INVOKE or PROBE_CLIENT_OUTCOME */
     bool ends;
-    SimTime began; /* 0: it ends, and nobody said that it began */
+    SimTime began;  /* 0: it ends, and nobody said that it began */
+    uint32_t flags; /* of its invocation, such as CLIENT_FILLER */
 } RecordOperation;
 
 /* Returns true for a change of members or of the leader. It shows no progress,
@@ -119,6 +121,27 @@ record_administers(const RecordOperation *operation)
 {
     return (operation->probe->probe.values[operation->ends ? 2 : 1] &
             CLIENT_OPERATION_MAX) == CLIENT_MEMBERS;
+}
+
+/* Returns true if @operation counts in metrics and criteria. */
+static inline bool
+record_requested(const RecordOperation *operation)
+{
+    return (operation->flags & CLIENT_FILLER) == 0 &&
+           !record_administers(operation);
+}
+
+/* Returns true if @operation ends with what the user asked for. A filler never
+ * does, and neither does a refusal. */
+static inline bool
+record_served(const RecordOperation *operation)
+{
+    uint64_t outcome = operation->probe->probe.values[1];
+
+    return operation->ends && (operation->flags & CLIENT_FILLER) == 0 &&
+           ((operation->flags & CLIENT_UNCONDITIONAL) != 0
+                ? outcome == CLIENT_OK
+                : client_answered(outcome));
 }
 
 typedef struct Record {

@@ -13,8 +13,8 @@
 /* The latest operation of a process. */
 typedef struct Latest {
     SimTime began;
-    NodeId client; /* 0: it has ended */
-    unsigned operation;
+    NodeId client;      /* 0: it has ended */
+    uint32_t operation; /* with its flags */
 } Latest;
 
 struct Statements {
@@ -109,6 +109,7 @@ find_operations(Statements *statements, Record *record)
 
         if (!one.ends) {
             one.began = event_at(record->event);
+            one.flags = (uint32_t)probe->probe.values[1];
             if (process >= statements->latest->len &&
                 process <= PROCESSES_MAX) {
                 g_array_set_size(statements->latest, (guint)process + 1);
@@ -120,11 +121,11 @@ find_operations(Statements *statements, Record *record)
 
             if (one.ends) {
                 one.began = latest->began;
+                one.flags = latest->operation;
                 latest->client = 0;
             } else {
                 *latest =
-                    (Latest){one.began, event_cell(record->event),
-                             probe->probe.values[1] & CLIENT_OPERATION_MAX};
+                    (Latest){one.began, event_cell(record->event), one.flags};
             }
         }
         statements->operations[count++] = one;
@@ -142,7 +143,8 @@ end_operations(Statements *statements, Record *record)
     for (unsigned process = 0; process < statements->latest->len; process++) {
         const Latest *latest =
             &g_array_index(statements->latest, Latest, process);
-        uint64_t values[] = {process, CLIENT_INFO, latest->operation, 1};
+        uint64_t values[] = {process, CLIENT_INFO,
+                             latest->operation & CLIENT_OPERATION_MAX, 1};
 
         if (latest->client == event_cell(record->event)) {
             effects_probe(&statements->outcomes, PROBE_CLIENT_OUTCOME, values,

@@ -359,6 +359,7 @@ world_say(World *world, FactKind kind, const Active *active, const char *text)
                      active->applied ? active->fault->kind : FAULT_NONE,
                  .hosts = active->nodes};
 
+    fact.amount = active->fault->amount;
     fact.text = g_strdup(text);
     g_ptr_array_add(world->texts, (char *)fact.text);
     g_array_append_val(world->facts, fact);

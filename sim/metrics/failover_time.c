@@ -7,19 +7,20 @@
 
 #include "sim/metrics/outage.h"
 
+static bool is_idle(const FailoverTime *time, SimTime at);
 static SimTime pause_since(const FailoverTime *time, SimTime since, SimTime at);
 static SimTime idle_under_successor(const FailoverTime *time, SimTime at);
 static void lose(FailoverTime *time, SimTime at, SimTime takeover_from);
 static void lose_running(FailoverTime *time, SimTime at);
 static SimTime cut_off_at(const FailoverTime *time);
 static void take_over(FailoverTime *time, SimTime at);
-static void finish(FailoverTime *time, SimTime at);
+static SimTime finish(FailoverTime *time, SimTime at);
 
 void
 failover_time_fault(FailoverTime *time, SimTime at)
 {
     time->faults[time->fault_count++ % FAILOVER_TIME_FAULTS] = at;
-    if (pause_since(time, 0, at) > 0) {
+    if (pause_since(time, 0, at) > OUTAGE_PAUSE) {
         time->idle_fault = at;
     }
 }
@@ -28,15 +29,26 @@ void
 failover_time_invoke(FailoverTime *time, SimTime at)
 {
     time->idle += idle_under_successor(time, at);
+    if (is_idle(time, at)) {
+        time->waiting_since = at;
+    }
     time->operations++;
 }
 
 void
-failover_time_end(FailoverTime *time, SimTime at)
+failover_time_end(FailoverTime *time, SimTime at, bool served)
 {
     g_assert(time->operations > 0);
     time->operations--;
     time->quiet_since = at;
+    time->failed = !served;
+}
+
+static bool
+is_idle(const FailoverTime *time, SimTime at)
+{
+    return time->operations == 0 &&
+           (!time->failed || at > time->quiet_since + OUTAGE_PAUSE);
 }
 
 /* Returns how long clients have been idle from @since to @at, or 0 if they are
@@ -46,7 +58,7 @@ pause_since(const FailoverTime *time, SimTime since, SimTime at)
 {
     SimTime from = MAX(since, time->quiet_since);
 
-    return time->operations == 0 && at > from + OUTAGE_PAUSE ? at - from : 0;
+    return is_idle(time, at) && at > from ? at - from : 0;
 }
 
 /* Returns how long the successor of a lost leader has waited for a client. */
@@ -54,7 +66,7 @@ static SimTime
 idle_under_successor(const FailoverTime *time, SimTime at)
 {
     return time->lost != 0 && time->replaced && !time->vacant
-               ? pause_since(time, time->elected_at, at)
+               ? pause_since(time, MAX(time->elected_at, time->idle_to), at)
                : 0;
 }
 
@@ -114,7 +126,7 @@ failover_time_success(FailoverTime *time, SimTime began, SimTime at,
     }
     time->served = true;
     time->served_began = MAX(time->served_began, began);
-    time->served_at = at;
+    time->waiting_since = at;
 }
 
 void
@@ -130,8 +142,7 @@ failover_time_close(FailoverTime *time, SimTime at, SimTime end)
         take_over(time, end);
     }
     if (at > time->lost_at) {
-        time->open = at - time->lost_at;
-        finish(time, at);
+        time->open = finish(time, at);
     }
 }
 
@@ -145,8 +156,9 @@ lose(FailoverTime *time, SimTime at, SimTime takeover_from)
         time->replaced = false;
         time->idle = pause_since(time, at, takeover_from);
         time->unasked = 0;
-    } else if (idle_under_successor(time, takeover_from) > 0) {
+    } else if (idle_under_successor(time, takeover_from) > OUTAGE_PAUSE) {
         time->idle += idle_under_successor(time, takeover_from);
+        time->idle_to = takeover_from;
         if (time->quiet_since <= time->elected_at) {
             time->unasked =
                 MAX(time->unasked, time->elected_at - MIN(time->takeover_from,
@@ -165,7 +177,10 @@ lose_running(FailoverTime *time, SimTime at)
 
     /* While clients are idle, no success shows that the leader has survived a
      * fault. Then the takeover begins with the last one. */
-    lose(time, cut_off != SIM_NEVER ? cut_off : time->served_at,
+    lose(time,
+         cut_off != SIM_NEVER ? cut_off
+         : is_idle(time, at)  ? at
+                              : time->waiting_since,
          MIN(MAX(cut_off, time->idle_fault), at));
 }
 
@@ -215,15 +230,15 @@ take_over(FailoverTime *time, SimTime at)
     time->takeover = MAX(time->takeover, time->unasked);
 }
 
-static void
+/* Returns the time of the failover, which is at least 1 ns. */
+static SimTime
 finish(FailoverTime *time, SimTime at)
 {
-    SimTime waited = at - time->lost_at - MIN(time->idle, at - time->lost_at);
+    SimTime length = MAX(at - MIN(time->lost_at + time->idle, at), 1);
 
-    time->total_waited += waited;
-    time->longest_waited = MAX(time->longest_waited, waited);
     time->count++;
-    time->total += at - time->lost_at;
-    time->longest = MAX(time->longest, at - time->lost_at);
+    time->total += length;
+    time->longest = MAX(time->longest, length);
     time->lost = 0;
+    return length;
 }

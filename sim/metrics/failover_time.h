@@ -5,16 +5,18 @@
  * A leader that goes down or is paused is lost at that moment. A leader that is
  * cut off keeps running, and gives up or is replaced only later. It counts as
  * lost at the first fault after its last successful operation began or, without
- * such a fault, when that operation ended. A lease lets it answer reads while
- * it is cut off, so operations count only while its messages reach a majority.
+ * such a fault, when clients began to wait in vain. A lease lets it answer
+ * reads while it is cut off, so operations count only while its messages reach
+ * a majority.
  *
  * The takeover is the part of that time until the next leader was elected. It
  * does not depend on when clients ask. So a leader that no fault has hit counts
  * as lost when it gives up or is replaced. A leader that no client asked ends a
  * takeover, too.
  *
- * Clients are idle in a pause of more than OUTAGE_PAUSE without an open
- * operation. That part of a failover says nothing about the cluster. */
+ * Clients are idle while no operation is open, except in a pause of up to
+ * OUTAGE_PAUSE after a failure. The time in which a successor leads and clients
+ * are idle is left out. */
 #ifndef SEEDBED_FAILOVER_TIME_H
 #define SEEDBED_FAILOVER_TIME_H
 
@@ -33,18 +35,19 @@ typedef struct FailoverTime {
     SimTime open;     /* the last one, if it had not ended when the run did */
     SimTime takeover; /* the longest one */
     SimTime takeover_open; /* the last one, if no node leads at the end */
-    /* `longest` and `total` without the times in which clients were idle */
-    SimTime longest_waited, total_waited;
     /* private */
-    unsigned operations; /* the open ones */
-    SimTime quiet_since; /* when the last one ended */
-    SimTime idle;        /* in the failover that is being measured */
+    unsigned operations;   /* the open ones */
+    SimTime quiet_since;   /* when the last one ended */
+    bool failed;           /* the last one that ended was not served */
+    SimTime waiting_since; /* since then, clients wait without a success */
+    SimTime idle;          /* in the failover that is being measured */
+    SimTime idle_to;       /* `idle` covers the time up to this one */
     SimTime unasked; /* its longest takeover by a leader that nobody asked */
     NodeId leader;   /* the node that was elected last */
     SimTime elected_at;
-    bool served; /* an operation has succeeded since the last loss */
-    SimTime served_began, served_at; /* the last one that did */
-    NodeId lost; /* the leader whose loss is being measured, or 0 */
+    bool served;          /* an operation has succeeded since the last loss */
+    SimTime served_began; /* when the last such one began */
+    NodeId lost;          /* the leader whose loss is being measured, or 0 */
     SimTime lost_at;
     SimTime takeover_from;
     bool vacant;                          /* `leader` no longer leads */
@@ -86,7 +89,7 @@ void failover_time_stops(FailoverTime *time, SimTime at, NodeId node);
 void failover_time_resumes(FailoverTime *time, NodeId node);
 /* An operation begins or ends, with any outcome. */
 void failover_time_invoke(FailoverTime *time, SimTime at);
-void failover_time_end(FailoverTime *time, SimTime at);
+void failover_time_end(FailoverTime *time, SimTime at, bool served);
 /* An operation succeeds at @at, with an answer from the node @from (0: not
  * known). */
 void failover_time_success(FailoverTime *time, SimTime began, SimTime at,

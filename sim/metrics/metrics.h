@@ -71,6 +71,11 @@ typedef void (*MetricsEach)(void *data, const char *name, uint64_t value);
  * faults_KIND only for kinds that occurred. */
 void metrics_each(const Metrics *metrics, MetricsEach function, void *data);
 
+typedef void (*MetricsLimit)(void *data, const char *name, WaitLimit limit);
+
+/* Reports the steady latencies as criteria judge them. */
+void metrics_limits(const Metrics *metrics, MetricsLimit function, void *data);
+
 enum {
 #define RUN_METRIC METRIC_ROW_ID
 #include "sim/metrics/metrics.def"
@@ -121,7 +126,11 @@ bool metrics_halted(const Metrics *metrics, NodeId node);
 
 /* Returns the latency of operations that ended ok, in ns: the quantile of @ppm
  * millionths, or the mean if @ppm is larger than a million. */
-uint64_t metrics_latency(const Metrics *metrics, unsigned ppm);
+uint64_t metrics_served_latency(const Metrics *metrics, unsigned ppm);
+/* Like metrics_served_latency(), but operations that ended in another way count
+ * as HISTOGRAM_ENDLESS. So do open ones that have waited over @patience. */
+uint64_t metrics_latency(const Metrics *metrics, unsigned ppm,
+                         SimTime patience);
 
 void metrics_free(Metrics *metrics);
 

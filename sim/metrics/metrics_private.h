@@ -38,6 +38,7 @@ typedef struct NodeState {
 
 typedef struct Operation {
     bool open;
+    bool starts; /* the result of steady_invoke() */
     SimTime invoked_at;
     uint64_t operation;
     NodeId client;

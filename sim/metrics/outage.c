@@ -11,7 +11,8 @@ outage_invoke(Outage *outage, SimTime at)
     SimTime quiet = outage->ended > outage->disturbed_at ? outage->ended
                                                          : outage->disturbed_at;
 
-    if (outage->disturbed && outage->open == 0 && at > quiet + OUTAGE_PAUSE) {
+    if (outage->disturbed && outage->open == 0 &&
+        (!outage->waiting || at > quiet + OUTAGE_PAUSE)) {
         outage->recovery_idle += at - quiet;
     }
     if (!outage->waiting) {

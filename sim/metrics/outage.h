@@ -28,8 +28,9 @@ typedef struct Outage {
      * until the clients stopped waiting. */
     SimTime recovery;
     SimTime recovery_open; /* `recovery` in the latter case, else 0 */
-    SimTime recovery_idle; /* the long pauses of all clients in `recovery` */
-    bool disturbed;        /* no such operation has succeeded so far */
+    SimTime
+        recovery_idle; /* the part of `recovery` in which no client waited */
+    bool disturbed;    /* no such operation has succeeded so far */
     uint64_t disturbances;
     SimTime disturbed_at;
     unsigned open; /* the number of open operations */

@@ -5,12 +5,10 @@
 
 #include "nodes/quantity.h"
 #include "sim/metrics/metrics_private.h"
-#include "sim/util/histogram.h"
 
 /* A quantile is a lower bound if unanswered operations could raise it by more
  * than this part of it. */
 #define TOLERANCE 20u
-#define ENDLESS   ((SimTime)1 << 62)
 
 typedef struct Tally {
     uint64_t ok, other;
@@ -19,7 +17,7 @@ typedef struct Tally {
     SimTime failed_at; /* when the first operation without success ended */
 } Tally;
 
-/* An operation without an answer. */
+/* An operation that was not served. */
 typedef struct Aside {
     SimTime time, at;
     unsigned group;
@@ -30,7 +28,8 @@ typedef struct Aside {
 typedef struct Series {
     Histogram *answered; /* NULL until it is needed */
     SteadyTimes times;
-    bool measured;
+    WaitLimit limits[STEADY_QUANTILES];
+    bool measured, limited;
 } Series;
 
 /* The index of the series of all clients. */
@@ -44,8 +43,10 @@ struct Steady {
     SimTime from, to;   /* clients are active in this time */
     bool scripted;      /* some clients are active until their last input */
     Tally whole, after;
-    bool followed; /* `after` has an operation that is no step of the start */
-    GArray *aside; /* Aside */
+    bool followed;   /* `after` has an operation that is no step of the start */
+    GArray *aside;   /* Aside */
+    GArray *started; /* bool, by client: an operation has succeeded */
+    unsigned starting; /* open operations that began before that */
     Series series[ALL + 1];
 };
 
@@ -53,7 +54,7 @@ static void count(Tally *tally, SimTime at, bool ok);
 static unsigned group_of(const Steady *steady, NodeId client);
 static void add_answered(Steady *steady, unsigned group, SimTime time);
 static Histogram *histogram_of(Steady *steady, unsigned index);
-static bool is_lower_bound(const Aside *one, SimTime slowest);
+static bool counts(const Aside *one, SimTime slowest);
 static void close_series(Steady *steady, unsigned index);
 static uint64_t ratio(uint64_t part, uint64_t whole, uint64_t scale);
 
@@ -79,26 +80,51 @@ forget_times(Steady *steady)
     }
 }
 
-void
-steady_invoke(Steady *steady, SimTime at)
+/* Forgets the wait until @at, if only the starts of clients have caused it. */
+static void
+skip_own_starts(Steady *steady, SimTime at)
 {
+    Outage *outage = &steady->after.outage;
+
+    if (outage->open == steady->starting && outage->ended <= outage->since &&
+        at <= steady->startup->limit) {
+        outage->since = at;
+    }
+}
+
+bool
+steady_invoke(Steady *steady, NodeId client, SimTime at)
+{
+    bool starts;
+
+    g_array_set_size(steady->started, MAX(steady->started->len, client + 1));
+    starts = !g_array_index(steady->started, bool, client);
     follow_start(steady);
+    if (!starts) {
+        skip_own_starts(steady, at);
+    }
+    steady->starting += starts;
     steady->from = MIN(steady->from, at);
     outage_invoke(&steady->whole.outage, at);
     outage_invoke(&steady->after.outage, at);
+    return starts;
 }
 
 void
-steady_end(Steady *steady, NodeId client, SimTime began, SimTime at,
-           SteadyEnd end)
+steady_end(Steady *steady, NodeId client, bool starts, SimTime began,
+           SimTime at, SteadyEnd end)
 {
     Startup *startup = steady->startup;
     Aside one = {.at = at, .group = group_of(steady, client), .end = end};
 
-    g_assert(began <= at && steady->whole.outage.open > 0);
+    g_assert(began <= at && steady->whole.outage.open > 0 &&
+             steady->starting >= starts);
     if (end == STEADY_ANSWERED) {
         startup_up(startup, at);
+        skip_own_starts(steady, at);
+        g_array_index(steady->started, bool, client) = true;
     }
+    steady->starting -= starts;
     one.early = startup->up == SIM_NEVER;
     steady->to = MAX(steady->to, at);
     if (end != STEADY_OPEN && !one.early && startup_step(startup, began, at)) {
@@ -120,11 +146,11 @@ steady_end(Steady *steady, NodeId client, SimTime began, SimTime at,
         steady->followed = true;
     }
     one.time = startup_after(startup, began, at);
-    if (end == STEADY_ANSWERED) {
+    if (end != STEADY_ANSWERED) {
+        g_array_append_val(steady->aside, one);
+    } else if (!starts || at > startup->limit) {
         add_answered(steady, one.group, one.time);
         profile_add(steady->profile, PROFILE_OPERATIONS, at, one.time, true);
-    } else if (end != STEADY_REFUSED) {
-        g_array_append_val(steady->aside, one);
     }
 }
 
@@ -195,10 +221,9 @@ steady_close(Steady *steady, SimTime at)
 /* Most runs end during an ordinary operation, which says nothing. @slowest is
  * the longest time of an answered operation. */
 static bool
-is_lower_bound(const Aside *one, SimTime slowest)
+counts(const Aside *one, SimTime slowest)
 {
-    return one->end == STEADY_UNANSWERED ||
-           (one->end == STEADY_OPEN && one->time > MIN(slowest, OUTAGE_MIN));
+    return one->end != STEADY_OPEN || one->time > MIN(slowest, OUTAGE_MIN);
 }
 
 /* Computes each quantile twice: as if unanswered operations had been answered
@@ -209,31 +234,53 @@ close_series(Steady *steady, unsigned index)
     static const unsigned ppms[STEADY_QUANTILES] = {500000, 990000, 1000000};
     Series *series = &steady->series[index];
     Histogram *low = histogram_of(steady, index);
-    g_autofree Histogram *high = NULL;
+    g_autofree Histogram *copy =
+        NULL; /* of `low`, before it gets other times */
+    uint64_t ended = 0, unserved = 0;
     SimTime slowest = low->max;
     bool with_start = steady->startup->up > steady->startup->end;
 
     for (guint i = 0; i < steady->aside->len; i++) {
         const Aside *one = &g_array_index(steady->aside, Aside, i);
 
-        if ((index == ALL || one->group == index) &&
-            (with_start || !one->early) && is_lower_bound(one, slowest)) {
-            high = high != NULL ? high : g_memdup2(low, sizeof(*low));
+        if ((index != ALL && one->group != index) ||
+            (!with_start && one->early) || !counts(one, slowest)) {
+            continue;
+        }
+        unserved++;
+        ended += one->end != STEADY_OPEN;
+        if (one->end != STEADY_REFUSED) {
+            copy = copy ?: g_memdup2(low, sizeof(*low));
             histogram_add(low, one->time);
-            histogram_add(high, ENDLESS);
             profile_add(index == ALL ? steady->profile : NULL,
                         PROFILE_OPERATIONS, one->at, one->time, false);
         }
     }
     series->measured = low->count > 0;
+    series->limited = low->count + unserved > 0;
     for (unsigned i = 0; i < STEADY_QUANTILES; i++) {
+        const Histogram *served = copy ?: low;
         SimTime value = histogram_quantile(low, ppms[i]);
-        bool open = high != NULL && histogram_quantile(high, ppms[i]) >
-                                        value + value / TOLERANCE;
+        SimTime most = histogram_with_endless(served, ppms[i], unserved);
 
         series->times.value[i] = value;
-        series->times.open[i] = open ? MAX(value, 1) : 0;
+        series->times.open[i] =
+            most > value + value / TOLERANCE ? MAX(value, 1) : 0;
+        series->limits[i] = steady_limit(served, low, ppms[i], ended);
+        series->limits[i].most = most;
     }
+}
+
+WaitLimit
+steady_limit(const Histogram *served, const Histogram *waits, unsigned ppm,
+             uint64_t unserved)
+{
+    return (WaitLimit){MAX(histogram_with_endless(waits, ppm, 0),
+                           histogram_with_endless(served, ppm, unserved)),
+                       HISTOGRAM_ENDLESS,
+                       served->count > 0
+                           ? histogram_with_endless(served, ppm, 0)
+                           : STEADY_NONE};
 }
 
 SteadyFigures
@@ -302,6 +349,13 @@ steady_group(const Steady *steady, unsigned index)
                : NULL;
 }
 
+const WaitLimit *
+steady_limits(const Steady *steady, unsigned index)
+{
+    g_assert(index <= ALL);
+    return steady->series[index].limited ? steady->series[index].limits : NULL;
+}
+
 uint64_t
 steady_group_count(const Steady *steady, unsigned index)
 {
@@ -330,6 +384,7 @@ steady_new(const Scenario *scenario, Startup *startup, Profile *profile)
         steady->to = MAX(steady->to, ends ? 0 : group->stop);
     }
     steady->aside = g_array_new(FALSE, FALSE, sizeof(Aside));
+    steady->started = g_array_new(FALSE, TRUE, sizeof(bool));
     return steady;
 }
 
@@ -340,5 +395,6 @@ steady_free(Steady *steady)
         g_free(steady->series[i].answered);
     }
     g_array_unref(steady->aside);
+    g_array_unref(steady->started);
     g_free(steady);
 }

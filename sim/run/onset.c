@@ -74,7 +74,7 @@ onset_observe(Onset *onset, const Record *record)
         onset->nodes[id].applied_at = onset->now;
     }
     for (unsigned i = 0; i < record->operation_count; i++) {
-        if (!record_administers(&record->operations[i])) {
+        if (record_requested(&record->operations[i])) {
             on_operation(onset, &record->operations[i]);
         }
     }
@@ -110,7 +110,7 @@ on_operation(Onset *onset, const RecordOperation *operation)
     SimTime began = operation->began;
 
     onset->asked = onset->asked || !operation->ends;
-    if (operation->ends && client_answered(operation->probe->probe.values[1]) &&
+    if (record_served(operation) &&
         onset->now - began > onset->slowest.length) {
         onset->slowest = (Span){began, onset->now - began};
     }
@@ -156,6 +156,10 @@ find_unmet(const Onset *onset, const CriterionResult *result,
         }
         break;
     case CRITERION_LATENCY:
+        if (result->measured == HISTOGRAM_ENDLESS) {
+            find_pause(onset, false, violation);
+            break;
+        }
         if (one.ppm == CRITERION_MAX &&
             result->measured > onset->slowest.length) {
             /* The slowest operation is still open. */

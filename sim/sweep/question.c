@@ -112,6 +112,12 @@ read_question(Question *question, ScenarioReader *reader, const YamlNode *node)
     } else if (!read_axis(reader, "vary", vary, &question->vary)) {
         return false;
     }
+    question->varies_load =
+        g_str_has_prefix(question->vary.key ?: "", "clients.") &&
+        g_regex_match_simple(
+            "\\d ?/ ?(s|min|h)\\b",
+            g_array_index(question->vary.values, QuestionValue, 0).text,
+            G_REGEX_RAW, 0);
     if (each == NULL) {
         question_values_add(question->each.values, "", NULL);
     } else if (!read_axis(reader, "each", each, &question->each)) {

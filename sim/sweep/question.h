@@ -38,6 +38,7 @@ struct Question {
     bool share_given; /* if not, a limit of 0 must hold in every seed */
     unsigned search_seeds, confirm_seeds;
     unsigned confirm_seeds_max; /* for a value that misses in a few of them */
+    bool varies_load;           /* the values are rates of clients */
     bool builds;                /* the choice is between two builds */
     /* Of SweepVariant: all combinations, in which `each` changes fastest. */
     GArray *variants;

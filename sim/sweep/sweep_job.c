@@ -33,6 +33,7 @@
 #include "sim/scenario/shared_start.h"
 #include "sim/sweep/database/results_points.h"
 #include "sim/sweep/database/sweep_conditions.h"
+#include "sim/sweep/question.h"
 #include "sim/sweep/sweep_against.h"
 #include "sim/util/build_id.h"
 #include "sim/util/heap.h"
@@ -75,6 +76,8 @@ static int run_unit(const SweepWork *work, const SweepUnit *unit,
                     RunOptions *options, RunResult *result, GError **error);
 static void fill_row(ResultsRow *row, const SweepUnit *unit,
                      const RunResult *result);
+static void miss_by_pile_up(ResultsRow *row, const Question *question,
+                            const RunResult *result);
 static void fill_violation(ResultsRow *row, const RunResult *result);
 static void differ(ResultsRow *row, const RunResult *second);
 static bool by_process(const SweepWork *work, uint64_t seed);
@@ -204,6 +207,7 @@ run_one(const SweepJob *job, unsigned at, SweepReply *reply, GByteArray *tail)
     }
     if (work->options->variants[unit->variant - 1].build == 'A') {
         fill_row(&reply->row, unit, &result);
+        miss_by_pile_up(&reply->row, work->options->question, &result);
         add_tail(reply, &result, tail);
         memcpy(reply->known, result.known, sizeof(reply->known));
         reply->lost_process = result.lost_process;
@@ -410,6 +414,23 @@ fill_row(ResultsRow *row, const SweepUnit *unit, const RunResult *result)
     row->state_count = result->state_count;
     memcpy(row->states, result->states,
            result->state_count * sizeof(row->states[0]));
+}
+
+/* If work piles up under a rate, its limits hold only because the run ends.
+ * @question may be NULL. */
+static void
+miss_by_pile_up(ResultsRow *row, const Question *question,
+                const RunResult *result)
+{
+    bool misses = question != NULL && question->varies_load &&
+                  run_metric(result, METRIC(waits_grew)) > 0;
+
+    for (unsigned i = 0; misses && i < row->limit_count; i++) {
+        if (row->limits[i].holds) {
+            row->limits[i] = (ResultsLimit){.no_data = true,
+                                            .lacks = "the queue keeps growing"};
+        }
+    }
 }
 
 static void

@@ -111,7 +111,7 @@ story_observe(Story *story, const Record *record)
     }
     for (unsigned i = 0; i < record->operation_count; i++) {
         if (record->operations[i].ends &&
-            !record_administers(&record->operations[i])) {
+            record_requested(&record->operations[i])) {
             on_end(story, &record->operations[i]);
         }
     }
@@ -158,7 +158,7 @@ on_end(Story *story, const RecordOperation *operation)
     if (values[1] == CLIENT_INFO) {
         count(&story->unanswered, story->now);
     }
-    if (!client_answered(values[1])) {
+    if (!record_served(operation)) {
         return;
     }
     if (!story->any_ok) {

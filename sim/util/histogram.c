@@ -34,15 +34,22 @@ histogram_remove(Histogram *histogram, uint64_t value)
 uint64_t
 histogram_quantile(const Histogram *histogram, unsigned ppm)
 {
-    unsigned __int128 scaled = (unsigned __int128)histogram->count * ppm;
-    uint64_t rank = (uint64_t)((scaled + 999999) / 1000000);
+    g_assert(ppm <= 1000000);
+    return histogram_with_endless(histogram, ppm, 0);
+}
+
+uint64_t
+histogram_with_endless(const Histogram *histogram, unsigned ppm,
+                       uint64_t endless)
+{
+    unsigned __int128 scaled =
+        (unsigned __int128)(histogram->count + endless) * ppm;
+    uint64_t rank = MAX((uint64_t)((scaled + 999999) / 1000000), 1);
     uint64_t seen = 0;
 
-    g_assert(ppm <= 1000000);
-    if (histogram->count == 0) {
-        return 0;
+    if (rank > histogram->count) {
+        return endless > 0 ? HISTOGRAM_ENDLESS : histogram_mean(histogram);
     }
-    rank = MAX(rank, 1);
     for (unsigned i = 0; i < HISTOGRAM_BUCKETS; i++) {
         while (i % STRIDE == 0 && i + STRIDE < HISTOGRAM_BUCKETS) {
             uint64_t more = 0;

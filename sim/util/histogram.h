@@ -10,6 +10,7 @@
 
 #define HISTOGRAM_STEPS   128u
 #define HISTOGRAM_BUCKETS (58u * HISTOGRAM_STEPS)
+#define HISTOGRAM_ENDLESS UINT64_MAX
 
 /* All zero is an empty histogram. About 58 KiB. */
 typedef struct Histogram {
@@ -27,5 +28,9 @@ void histogram_remove(Histogram *histogram, uint64_t value);
 uint64_t histogram_quantile(const Histogram *histogram, unsigned ppm);
 /* Returns the mean, rounded down, or 0 if there are no values. */
 uint64_t histogram_mean(const Histogram *histogram);
+/* Returns the quantile, or with @ppm above a million the mean, as if there were
+ * @endless further values of HISTOGRAM_ENDLESS. */
+uint64_t histogram_with_endless(const Histogram *histogram, unsigned ppm,
+                                uint64_t endless);
 
 #endif

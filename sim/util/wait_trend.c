@@ -34,7 +34,7 @@ wait_trend_time(const WaitTrend *trend, unsigned percent)
 }
 
 bool
-wait_trend_grows(const WaitTrend *trend)
+wait_trend_grows(const WaitTrend *trend, bool saturated)
 {
     uint64_t counts[4] = {0}, mean[4] = {0}, seen = 0;
     uint64_t span = wait_trend_time(trend, 100) - wait_trend_time(trend, 1);
@@ -47,6 +47,9 @@ wait_trend_grows(const WaitTrend *trend)
     for (unsigned i = 4; i-- > 0;) {
         mean[i] /= counts[i] ?: 1;
         grows &= i == 3 || mean[i] + mean[3] / 16 < mean[i + 1];
+    }
+    if (saturated && 2 * mean[3] > 3 * mean[0]) {
+        return true;
     }
     /* By Little's law, the length of a queue is the wait times the rate. */
     return grows && mean[3] > 2 * mean[0] &&

@@ -17,7 +17,8 @@ typedef struct WaitTrend {
 void wait_trend_add(WaitTrend *trend, uint64_t began, uint64_t wait);
 /* Returns when @percent of the waits had begun, rounded down to a slot. */
 uint64_t wait_trend_time(const WaitTrend *trend, unsigned percent);
-/* Returns the value of the metric waits_grew. */
-bool wait_trend_grows(const WaitTrend *trend);
+/* Returns the value of the metric waits_grew. If a resource was @saturated, a
+ * small rise is no chance. */
+bool wait_trend_grows(const WaitTrend *trend, bool saturated);
 
 #endif

@@ -47,7 +47,7 @@ expect:
     - broker-refused >= 130
     - broker-missed <= 315
     - backlog.max <= 48
-    - confirm.mean <= 2.35 ms
+    - served-confirm.mean <= 2.35 ms
     - node_inputs <= 1260
     - messages_sent <= 2700
     - sent_bytes <= 191 KiB

@@ -42,8 +42,8 @@ expect:
     - broker-confirmed >= 285
     - broker-refused <= 76
     - broker-redelivered <= 0
-    - confirm.mean <= 37 ms
-    - end-to-end.mean <= 41 ms
+    - served-confirm.mean <= 37 ms
+    - served-end-to-end.mean <= 41 ms
     - service-gap <= 620 ms
     - node_inputs <= 1270
     - messages_sent <= 1265

@@ -21,4 +21,4 @@ faults:
 
 expect:
   linearizable: false           # greetings may come in any order
-  criteria: ["availability >= 90%", "latency.p99 <= 200 ms"]
+  criteria: ["availability >= 90%", "served-latency.p99 <= 200 ms"]

@@ -27,7 +27,7 @@ expect:
   criteria:
     - operations_ok >= 76
     - operations_fail <= 0
-    - latency.max <= 60 ms
+    - served-latency.max <= 60 ms
     - failover_max_ns <= 4 ms
     - late_stops <= 0
     - messages_sent <= 600

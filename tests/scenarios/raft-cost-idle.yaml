@@ -25,7 +25,7 @@ expect:
   elections: "2..2"
   criteria:
     - operations_ok >= 4
-    - latency.max <= 18 ms
+    - served-latency.max <= 18 ms
     - failover_max_ns <= 1500 ms
     - node_inputs <= 330
     - messages_sent <= 185

@@ -30,4 +30,4 @@ expect:
   caught_up_within: "1 s"
   criteria:
     - sent_bytes <= 1040 KiB
-    - latency.mean <= 9.5 ms
+    - served-latency.mean <= 9.5 ms

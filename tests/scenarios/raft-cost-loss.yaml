@@ -33,7 +33,7 @@ expect:
   elections: "1..1"
   criteria:
     - operations_ok >= 105
-    - latency.max <= 65 ms
+    - served-latency.max <= 65 ms
     - messages_sent <= 1100
     - sent_bytes <= 35 KiB
     - converged

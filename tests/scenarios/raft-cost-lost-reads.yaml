@@ -29,6 +29,6 @@ expect:
   criteria:
     - operations_fail <= 0
     - operations_ok >= 85
-    - latency.max <= 75 ms
+    - served-latency.max <= 75 ms
     - messages_sent <= 1150
     - streams_opened <= 5

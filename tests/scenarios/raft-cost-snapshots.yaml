@@ -39,8 +39,8 @@ expect:
   elections: "1..1"
   criteria:
     - converged within 80 ms of heal
-    - latency.mean <= 9.06 ms
-    - latency.max <= 17.1 ms
+    - served-latency.mean <= 9.06 ms
+    - served-latency.max <= 17.1 ms
     - messages_sent <= 1530
     - sent_bytes <= 230 KiB
     - streams_opened <= 3

@@ -16,4 +16,4 @@ faults:
     - {at: 2 s, kind: link, nodes: all, to: all, netem: delay 90ms, for: 1 s}
     - {at: 3 s, kind: link, nodes: all, to: all, netem: delay 180ms}
 
-expect: {duties: true, elections: 1..1, criteria: [latency.p90 <= 400 ms]}
+expect: {duties: true, elections: 1..1, criteria: [served-latency.p90 <= 400 ms]}

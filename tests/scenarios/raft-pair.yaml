@@ -29,8 +29,8 @@ expect:
   duties: true
   elections: "1..1"
   criteria:
-    - latency.mean <= 20 ms
-    - latency.p90 <= 45 ms
+    - served-latency.mean <= 20 ms
+    - served-latency.p90 <= 45 ms
     - messages_sent <= 4900
     - sent_bytes <= 175 KiB
     - error-rate <= 2%

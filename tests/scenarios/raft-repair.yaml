@@ -43,8 +43,8 @@ expect:
   criteria:
     - converged within 80 ms of heal
     - progress within 30 ms of last-change
-    - latency.mean <= 9.05 ms
-    - latency.max <= 17.1 ms
+    - served-latency.mean <= 9.05 ms
+    - served-latency.max <= 17.1 ms
     - messages_sent <= 2330
     - sent_bytes <= 200 KiB
     - sent_bytes >= 189 KiB

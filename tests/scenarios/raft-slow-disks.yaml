@@ -18,4 +18,4 @@ expect:
   safety: true
   duties: true
   elections: 1..1
-  criteria: [availability >= 100%, latency.p90 <= 1100 ms]
+  criteria: [availability >= 100%, served-latency.p90 <= 1100 ms]

@@ -168,6 +168,7 @@ next(void *self, ClientCall *call, G_GNUC_UNUSED Stream *dice)
     if (client->verb == TASK_SUBMIT) {
         submit(client, call);
     } else {
+        call->operation = CLIENT_FILLER;
         task_client_ask(&client->task, call,
                         task_wire_ask(TASK_LIST, UINT64_MAX));
     }

@@ -8,6 +8,7 @@ local core = require "seedbed.core"
 local USERS_MAX = 20000
 local TIME = 127 -- SCRIPT_OPERATION_TIME
 local BEGUN = 126 -- SCRIPT_OPERATION_BEGUN
+local OUTCOMES = {ok = 1, failed = 2, timeout = 3} -- ClientOutcome
 local NEVER = 1 << 62
 local LAST_TURN = 100000 -- ns before the end of the run; see drive()
 local SECONDS = {s = 1, min = 60, h = 3600}
@@ -136,15 +137,17 @@ local function record(run, name, outcome, planned, user)
     run.totals[outcome] = run.totals[outcome] + 1
     core.probe("script", name .. "_" .. outcome, 1, core.METRIC_ADD)
   end
-  core.probe("script", outcome == "failed" and "" or name, core.now() - planned,
-             TIME, user and run.key + user or 0)
+  core.probe("script", name, core.now() - planned, TIME, user and run.key + user or 0,
+             OUTCOMES[outcome] or 0)
   run.busy[user or 0] = nil
 end
 
 -- Only the errors of calls are outcomes. Any other one is a mistake, or a
 -- failed assertion, and is raised again.
-local function outcome_of(ok, result)
-  if ok then
+local function outcome_of(ok, result, reason)
+  if ok and result == nil and type(reason) == "string" then
+    return reason == "timeout" and "timeout" or "failed"
+  elseif ok then
     return result == false and "failed" or "ok"
   elseif result:find(": timeout: ", 1, true) or result:find(": timeout$") then
     return "timeout"

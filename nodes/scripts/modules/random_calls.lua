@@ -23,7 +23,8 @@ local function quoted(value) return ('"%.99s"'):format((tostring(value or "missi
 local function ask(name, request, tenant, wait, stale)
   local text = json.encode(request)
   if #text > 512 * KIB then return end
-  local ok, value, index = call(name, text, tenant, chance(0.2) and choose(nodes) or 0, stale, wait or 0)
+  local ok, value, index = call(name, text, tenant, chance(0.2) and choose(nodes) or 0, stale, wait or 0,
+                                nil, false, true)
   if ok == nil then return sleep("10 ms") end
   local owner = tenant ~= "" and Requests.foreign(value, tenant)
   if owner then error(("%s shows data of the tenant %s to %s: %s"):format(name, owner, tenant, quoted(value)), 0) end

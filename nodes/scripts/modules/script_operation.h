@@ -20,8 +20,9 @@
 #define SCRIPT_OPERATION_KV 1024u
 
 /* In place of a ProbeScript: an operation of load{} took so many nanoseconds.
- * The payload is the prefix of its metrics, or empty if the time does not
- * count. A third value is the key of its SCRIPT_OPERATION_BEGUN, or 0. */
+ * The payload is the prefix of its metrics. A third value is the key of its
+ * SCRIPT_OPERATION_BEGUN, or 0. A fourth is its ClientOutcome, or 0 if it was
+ * cut off. */
 #define SCRIPT_OPERATION_TIME 127u
 /* In place of a ProbeScript: an operation of load{} begins, so many nanoseconds
  * later than planned. The payload is the prefix of its metrics. */

@@ -121,7 +121,10 @@ static int
 call_packed(lua_State *lua, unsigned kind, unsigned operation)
 {
     Slice verb = check_text(lua, 1, "a verb", 1, 20);
-    ClientCall stated = {.operation = operation,
+    unsigned flags = is_verb(verb, "submit") ? CLIENT_UNCONDITIONAL
+                     : is_verb(verb, "next") ? CLIENT_FILLER
+                                             : 0;
+    ClientCall stated = {.operation = operation | flags,
                          .key = verb,
                          .exact =
                              is_verb(verb, "list") || is_verb(verb, "get") ||
@@ -146,9 +149,10 @@ call_scheduler(lua_State *lua)
     return call_packed(lua, SCHEDULER, CLIENT_TASK);
 }
 
-/* declared(operation, json, tenant, node, stale, wait, limit, cast). The node 0
- * is any. A cast returns at once. It is not in the history, and neither is a
- * call that may wait: its time would count as an outage. */
+/* declared(operation, json, tenant, node, stale, wait, limit, cast, refusable).
+ * The node 0 is any. A cast returns at once. It is not in the history, and
+ * neither is a call that may wait: its time would count as an outage. If the
+ * call is refusable, a refusal is a valid answer. */
 static int
 call_declared(lua_State *lua)
 {
@@ -159,6 +163,7 @@ call_declared(lua_State *lua)
     Slice tenant = check_text(lua, 3, "a tenant", 0, ENVELOPE_NAME_MAX);
     lua_Integer node = luaL_checkinteger(lua, 4);
     bool stale = lua_toboolean(lua, 5), cast = lua_toboolean(lua, 8);
+    unsigned flags = lua_toboolean(lua, 9) ? 0 : CLIENT_UNCONDITIONAL;
     SimTime now = runtime_input(lua)->now,
             wait = runtime_check_duration(lua, 6);
     SimTime deadline = now + wait + check_limit(lua, module, 7);
@@ -185,13 +190,13 @@ call_declared(lua_State *lua)
     call->deadline = deadline;
     call->waits_until = wait > 0 ? now + wait : 0;
     call->hash = call_facts_hash(name, tenant, json);
-    script_connection_begin(lua, module->client, &module->services[DECLARED],
-                            call,
-                            &(ClientCall){.operation = SCRIPT_OPERATION_CALL,
-                                          .key = name,
-                                          .value = json,
-                                          .json = true,
-                                          .exact = true});
+    script_connection_begin(
+        lua, module->client, &module->services[DECLARED], call,
+        &(ClientCall){.operation = SCRIPT_OPERATION_CALL | flags,
+                      .key = name,
+                      .value = json,
+                      .json = true,
+                      .exact = true});
     return cast ? 0 : runtime_wait(lua, SIM_NEVER);
 }
 

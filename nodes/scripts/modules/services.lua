@@ -38,11 +38,11 @@ local function check_options(options)
 end
 
 -- Returns as service_calls.h says.
-local function ask(name, request, options, cast)
+local function ask(name, request, options, cast, refusable)
   options = options and check_options(options) or NOTHING
   return call(name, request == nil and "{}" or json.encode(request),
               options.tenant or "", options.node == nil and home or options.node or 0,
-              options.stale, options.wait or 0, options.limit, cast)
+              options.stale, options.wait or 0, options.limit, cast, refusable)
 end
 
 local function fail(name, ok, reason)
@@ -63,7 +63,7 @@ local names = {} -- by the function of an operation
 
 function services.refusal(operation, request, options)
   local name = names[operation] or operation
-  local ok, value = ask(name, request, options)
+  local ok, value = ask(name, request, options, false, true)
   if ok == nil then fail(name, ok, value) end
   if ok then return nil, json.decode(value) end
   return value:match("^(.-): (.*)$")

@@ -512,6 +512,7 @@ static const CheckFamily family = {
     .start = start,
     .finish = finish,
     .totals = meter_metrics_totals,
+    .limits = meter_metrics_limits,
     .draw = meter_chart_draw,
     .describe = meter_text_describe,
     .summarise = meter_text_summarise,

@@ -220,6 +220,8 @@ extern const MetricRow meter_metrics[];
 extern const CompanionUnfinished meter_metrics_unfinished[];
 extern const char *const meter_metrics_main[];
 void meter_metrics_totals(const void *family, MetricsEach function, void *data);
+void meter_metrics_limits(const void *family, MetricsLimit function,
+                          void *data);
 /* Returns the messages in 1,000 s; if @steady, without the start. */
 uint64_t meter_metrics_rate(const Meter *meter, MeterWay way, bool steady);
 

@@ -189,3 +189,32 @@ meter_metrics_totals(const void *family, MetricsEach function, void *data)
         meter_waits_totals(meter, function, data);
     }
 }
+
+/* A refused message counts as endless. */
+void
+meter_metrics_limits(const void *family, MetricsLimit function, void *data)
+{
+    static const char *const words[] = {"mean", "p50", "p99", "p999", "max"};
+    static const unsigned ppms[] = {CRITERION_MEAN, 500000, 990000, 999000,
+                                    CRITERION_MAX};
+    const Meter *meter = family;
+
+    for (unsigned i = 0; meter->latencies != NULL && i < 2 * METER_WAYS; i++) {
+        bool steady = i >= METER_WAYS;
+        const Histogram *times =
+            &(steady ? meter->waits : meter->latencies)[i % METER_WAYS];
+
+        for (unsigned k = 0; k < G_N_ELEMENTS(ppms); k++) {
+            g_autofree char *name = g_strdup_printf(
+                "%s_%s_%s_ns", steady ? "steady" : "broker",
+                i % METER_WAYS == METER_CONFIRM ? "confirm" : "end_to_end",
+                words[k]);
+            WaitLimit limit = steady_limit(times, times, ppms[k],
+                                           meter->counts[METER_REFUSED]);
+
+            limit.served =
+                steady ? STEADY_NONE : limit.served; /* `waits` has open ones */
+            function(data, name, limit);
+        }
+    }
+}

@@ -294,7 +294,7 @@ meter_waits_totals(const Meter *meter, MetricsEach function, void *data)
 {
     const Scenario *scenario = checks_scenario(meter->checks);
 
-    if (wait_trend_grows(&meter->trend)) {
+    if (wait_trend_grows(&meter->trend, false)) {
         function(data, METRIC(waits_grew), 1);
     }
     report_topics(meter, function, data);

@@ -131,7 +131,7 @@ census_metrics_totals(const void *family, MetricsEach function, void *data)
     if (census->nodes != NULL) {
         report(census, function, data);
     }
-    if (wait_trend_grows(&census->trend)) {
+    if (wait_trend_grows(&census->trend, false)) {
         function(data, METRIC(waits_grew), 1);
     }
 }

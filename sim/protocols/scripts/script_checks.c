@@ -24,10 +24,19 @@
 #define MESSAGE_SIZE         500u  /* bytes that a run keeps of a message */
 #define CHECK                "script-error"
 
+/* The times of an operation of load{}. */
+typedef struct Times {
+    Histogram waits; /* of all that have not failed */
+    Histogram served;
+    uint64_t unserved; /* failures and time-outs */
+} Times;
+
 typedef struct ScriptMetric {
     char name[METRICS_NAME_SIZE];
     uint64_t value;
-    const Histogram *times; /* NULL, or the metric is a quantile of these */
+    /* NULL, or the metric is a quantile of these. They are two: with the start
+     * of the cluster, and without it. */
+    const Times *times;
     unsigned ppm;
     NodeId host;   /* the first whose script has set it */
     bool declared; /* by a script */
@@ -60,6 +69,7 @@ typedef struct ScriptHost {
     GTree *open; /* OpenOperation, by key; may be NULL */
     bool begun;
     SimTime began;
+    SimTime served_at; /* when an operation of load{} first succeeded; or 0 */
     char *place;       /* where its script waits; NULL: it has finished */
     const char *state; /* what keeps it from going on, or NULL */
 } ScriptHost;
@@ -70,13 +80,10 @@ typedef struct ScriptChecks {
     unsigned finished;  /* clients; counted by finish() */
     GPtrArray *metrics; /* ScriptMetric, in the order of their first use */
     GHashTable *by_name;
-    /* Two Histograms, with the start of the cluster and without it, by the
-     * prefix of their metrics. */
-    GHashTable *times;
-    char *traceback; /* of the first error, or NULL */
-    char *rows;      /* that show the violations of a workload, or NULL */
-    WaitTrend trend; /* of the operations of load{} that began */
-    bool counted_ok; /* the operation whose time comes next has succeeded */
+    GHashTable *times; /* ScriptMetric.times, by the prefix of their metrics */
+    char *traceback;   /* of the first error, or NULL */
+    char *rows;        /* that show the violations of a workload, or NULL */
+    WaitTrend trend;   /* of the operations of load{} that began */
     int faults_in_force;
     SimTime fault_at; /* when one last began or ended */
 } ScriptChecks;
@@ -146,7 +153,7 @@ static uint64_t
 value_of(const ScriptMetric *metric)
 {
     return metric->times != NULL
-               ? histogram_quantile(metric->times, metric->ppm)
+               ? histogram_quantile(&metric->times->waits, metric->ppm)
                : metric->value;
 }
 
@@ -159,17 +166,40 @@ total_of(const void *family, const char *name)
     return metric != NULL ? value_of(metric) : 0;
 }
 
+static ScriptHost *
+host_of(ScriptChecks *self, NodeId id)
+{
+    if (id >= self->hosts->len) {
+        g_array_set_size(self->hosts, id + 1);
+    }
+    return &g_array_index(self->hosts, ScriptHost, id);
+}
+
+static void
+count_time(Times *times, uint64_t time, uint64_t outcome)
+{
+    if (outcome != CLIENT_FAIL) {
+        histogram_add(&times->waits, time);
+    }
+    if (outcome == CLIENT_OK) {
+        histogram_add(&times->served, time);
+    }
+    times->unserved += outcome == CLIENT_FAIL || outcome == CLIENT_INFO;
+}
+
+/* @outcome is a ClientOutcome, or 0 if the operation was cut off. */
 static void
 add_time(ScriptChecks *self, NodeId host, const char *prefix, uint64_t time,
-         bool ok)
+         uint64_t outcome)
 {
     static const struct {
         const char *suffix;
         unsigned ppm;
     } quantiles[] = {
         {"_p50_ns", 500000}, {"_p99_ns", 990000}, {"_max_ns", 1000000}};
-    Histogram *times = g_hash_table_lookup(self->times, prefix);
-    bool fresh = times == NULL;
+    Times *times = g_hash_table_lookup(self->times, prefix);
+    SimTime *served_at = &host_of(self, host)->served_at;
+    bool fresh = times == NULL, ok = outcome == CLIENT_OK;
     const Startup *startup = checks_startup(self->checks);
     SimTime now = checks_now(self->checks), began = now - MIN(time, now);
 
@@ -183,31 +213,26 @@ add_time(ScriptChecks *self, NodeId host, const char *prefix, uint64_t time,
             return; /* the run is violated */
         }
         if (times == NULL) {
-            times = g_new0(Histogram, 2);
+            times = g_new0(Times, 2);
             g_hash_table_insert(self->times, g_strdup(prefix), times);
         }
         metric->times = times;
         metric->ppm = quantiles[i].ppm;
     }
-    histogram_add(times, MIN(time, INT64_MAX));
-    /* An operation that waited for the cluster belongs to the start. */
-    if (began >= startup->up || now > startup->limit) {
-        histogram_add(times + 1, startup_after(startup, began, now));
+    count_time(times, MIN(time, INT64_MAX), outcome);
+    *served_at = *served_at == 0 && ok ? now : *served_at;
+    /* An operation that waited for the cluster, or for its client's first
+     * success, belongs to the start. */
+    if ((began >= startup->up && !(ok && began < *served_at)) ||
+        now > startup->limit) {
+        count_time(times + 1, startup_after(startup, began, now), outcome);
     }
     /* Without operations in a history, nothing says when a service is up. */
-    if (ok || began >= startup->up || now > startup->limit) {
+    if (ok || (outcome != CLIENT_FAIL &&
+               (began >= startup->up || now > startup->limit))) {
         profile_add(checks_profile(self->checks), PROFILE_LOAD, now,
                     startup_after(startup, began, now), ok);
     }
-}
-
-static ScriptHost *
-host_of(ScriptChecks *self, NodeId id)
-{
-    if (id >= self->hosts->len) {
-        g_array_set_size(self->hosts, id + 1);
-    }
-    return &g_array_index(self->hosts, ScriptHost, id);
 }
 
 static void
@@ -257,7 +282,8 @@ cut_operations(ScriptChecks *self, NodeId id, SimTime at)
         SimTime waited = at - MIN(open->begun, at) + open->late;
         g_autofree char *timeouts = g_strconcat(open->name, "_timeout", NULL);
 
-        add_time(self, id, open->name, waited, false);
+        add_time(self, id, open->name, waited,
+                 waited > open->grace ? CLIENT_INFO : 0);
         script_checks_metric(self, id, timeouts, waited > open->grace, true);
         if (open->blocks > 0) {
             note_cut(self, id, open, waited);
@@ -370,13 +396,9 @@ on_probe(ScriptChecks *self, NodeId host, const Effect *probe)
 
             wait_trend_add(&self->trend, now - MIN(values[0], now), values[0]);
         }
-        if (text[0] != '\0') {
-            add_time(self, host, text, values[0], self->counted_ok);
-        }
-        self->counted_ok = false;
+        add_time(self, host, text, values[0], values[3]);
         break;
     default:
-        self->counted_ok = g_str_has_suffix(text, "_ok");
         script_checks_metric(self, host, text, values[0],
                              values[1] == PROBE_SCRIPT_ADD);
     }
@@ -560,30 +582,69 @@ finish(void *family, SimTime at)
     }
 }
 
-static void
-totals(const void *family, MetricsEach function, void *data)
+/* Returns the name of @metric without the start, or NULL if it has none. The
+ * caller owns it. */
+static char *
+steady_name(const ScriptChecks *self, const ScriptMetric *metric)
 {
     /* These stay built in, as in all releases. */
     static const char *const older[] = {"steady_confirm_p99_ns",
                                         "steady_end_to_end_p99_ns",
                                         "steady_task_turnaround_p99_ns", NULL};
+    g_autofree char *name = g_strconcat("steady_", metric->name, NULL);
+
+    return metric->ppm == 990000 && strlen(name) < METRICS_NAME_SIZE &&
+                   !criterion_reserves(name) && !g_strv_contains(older, name) &&
+                   !g_hash_table_contains(self->by_name, name)
+               ? g_steal_pointer(&name)
+               : NULL;
+}
+
+/* An operation of load{} that has only failed has no latencies. */
+static bool
+is_measured(const ScriptMetric *metric)
+{
+    return metric->times == NULL || metric->times->waits.count > 0;
+}
+
+static void
+totals(const void *family, MetricsEach function, void *data)
+{
     const ScriptChecks *self = family;
 
-    if (wait_trend_grows(&self->trend)) {
+    if (wait_trend_grows(&self->trend, false)) {
         function(data, METRIC(waits_grew), 1);
     }
     for (unsigned i = 0; i < self->metrics->len; i++) {
         const ScriptMetric *metric = self->metrics->pdata[i];
-        char steady[METRICS_NAME_SIZE];
+        g_autofree char *steady = steady_name(self, metric);
 
-        function(data, metric->name, value_of(metric));
-        if (metric->ppm == 990000 && metric->times[1].count > 0 &&
-            g_snprintf(steady, sizeof(steady), "steady_%s", metric->name) <
-                (int)sizeof(steady) &&
-            !criterion_reserves(steady) && !g_strv_contains(older, steady) &&
-            !g_hash_table_contains(self->by_name, steady)) {
+        if (is_measured(metric)) {
+            function(data, metric->name, value_of(metric));
+        }
+        if (steady != NULL && metric->times[1].waits.count > 0) {
             function(data, steady,
-                     histogram_quantile(metric->times + 1, metric->ppm));
+                     histogram_quantile(&metric->times[1].waits, metric->ppm));
+        }
+    }
+}
+
+static void
+limits(const void *family, MetricsLimit function, void *data)
+{
+    const ScriptChecks *self = family;
+
+    for (unsigned i = 0; i < self->metrics->len; i++) {
+        const ScriptMetric *metric = self->metrics->pdata[i];
+        g_autofree char *steady = steady_name(self, metric);
+
+        for (unsigned k = 0; metric->times != NULL && k <= (steady != NULL);
+             k++) {
+            const Times *times = &metric->times[k];
+
+            function(data, k == 0 ? metric->name : steady,
+                     steady_limit(&times->served, &times->waits, metric->ppm,
+                                  times->unserved));
         }
     }
 }
@@ -603,7 +664,11 @@ summarise_metrics(const ScriptChecks *self, GString *out)
     g_autoptr(GPtrArray) sorted = g_ptr_array_new();
     size_t start = out->len, line = start;
 
-    g_ptr_array_extend(sorted, self->metrics, NULL, NULL);
+    for (unsigned i = 0; i < self->metrics->len; i++) {
+        if (is_measured(self->metrics->pdata[i])) {
+            g_ptr_array_add(sorted, self->metrics->pdata[i]);
+        }
+    }
     g_ptr_array_sort(sorted, by_name);
     for (unsigned i = 0; i < sorted->len; i++) {
         const ScriptMetric *metric = sorted->pdata[i];
@@ -711,6 +776,7 @@ const CheckFamily script_checks_family = {
     .observe = observe,
     .finish = finish,
     .totals = totals,
+    .limits = limits,
     .user_totals = true,
     .summarise = summarise,
 };

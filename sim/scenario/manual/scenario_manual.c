@@ -96,14 +96,19 @@ static const char *const criteria[][2] = {
      "rate of successful operations, over the same period as `availability`"},
     {"steady-latency.p99 <= 200 ms",
      "time that operations waited for their answers, without the start of the "
-     "cluster; also steady-latency.p50 and steady-latency.max. An unanswered "
-     "operation counts with its wait so far, so the true value may be higher. "
-     "If such an uncertain value meets the limit, the criterion is not "
-     "judged."},
+     "cluster and of each client; also steady-latency.p50 and "
+     "steady-latency.max. An operation that was refused, failed or timed out "
+     "counts as endless. Not judged if open operations may yet break the "
+     "limit."},
     {"latency.p99 <= 200 ms",
-     "latency of successful operations, including the start of the run. Use "
-     "any quantile, such as p50 or p99.9, or latency.mean or latency.max. "
-     "Only latency.max includes operations still open at the end."},
+     "latency of all operations, including the start of the run. Use any "
+     "quantile, such as p50 or p99.9, or latency.mean or latency.max. An "
+     "operation that was refused, failed or timed out counts as endless. So "
+     "does one that is still open at the end, and already above the limit."},
+    {"served-latency.p99 <= 200 ms",
+     "like latency.p99, but without the operations that were not served. The "
+     "prefix served- also fits steady-latency, the latencies of `load`, and a "
+     "broker's confirm and end-to-end."},
     {"outage <= 2 s",
      "longest time in which clients waited and no operation succeeded, "
      "including the start of the run. Not judged if the run ends in an outage "
@@ -116,8 +121,8 @@ static const char *const criteria[][2] = {
     {"failover-time <= 1 s",
      "longest time from the loss of a leader to the first successful operation "
      "under the next one, including client time-outs. Not judged if the run "
-     "ends during a failover that is still within the limit. Also not judged "
-     "if the limit was exceeded only because clients were idle."},
+     "ends during a failover that is still within the limit. Time in "
+     "which the next leader leads and no client waits is left out."},
     {"messages-per-operation <= 40",
      "messages sent for each operation that succeeded"},
     {"leaders-per-term <= 1",

@@ -240,6 +240,11 @@ read_measure(QuestionAnswer *answer, const SweepTable *table, unsigned number,
     if (!timed && sweep_table_metric(table, word, &metric, NULL)) {
         good = read_values(answer, table, &metric, number, error);
     }
+    /* The metrics of the latency leave out what such a limit counts. */
+    if (!goal && criterion->subject == CRITERION_LATENCY &&
+        !criterion->served) {
+        g_clear_pointer(&metric.title, g_free);
+    }
     title = question_name(question, word) ?: metric.title ?: word;
     /* The last word of such a limit is its event. */
     measure->title = timed ? g_strdup_printf("time from%s until %s",

@@ -239,7 +239,7 @@ fill(Results *results, SweepTableMetric *metric, const Wait *wait)
     add_remark(metric, g_strdup(metric->at_least), false,
                "ended during such a wait. Their values are lower bounds");
     if (recovery) {
-        add_remark(metric, g_strdup("{recovery_idle_ns} > 0"), false,
+        add_remark(metric, g_strdup("{recovery_idle_ns} >= LONG"), false,
                    "had idle clients for a part of this time, so their values "
                    "are too high");
     }

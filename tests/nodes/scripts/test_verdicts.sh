@@ -98,8 +98,8 @@ closed="load{users = 3, grace = \"500 ms\", mix = {a = $hangs}}"
 longest='--set=expect.criteria=[load_a_max_ns <= 500 ms]'
 run 1 "$closed" "$longest" "$(hit '1 s' kill)"
 says 'load_a_timeout 3$'
-run 2 "$closed" '--set=expect.criteria=[load_a_max_ns <= 9 s]' "$(hit '1 s' kill)"
-says 'too many operations timed out'
+run 1 "$closed" '--set=expect.criteria=[load_a_max_ns <= 9 s]' "$(hit '1 s' kill)"
+says 'too many operations were not served'
 run 0 "$closed" '--set=expect.criteria=[load_a_p50_ns <= 9 s]' "$(hit '1 s' kill)"
 run 1 "$closed" "$longest" "$(hit '1 s' pause)"
 run 1 "$closed" "$longest" --set clients.0.on=n1 \
@@ -122,7 +122,7 @@ says 'load_cut_late 0'
 says 'load_cut_ns [89][0-9.]+ ms'
 run 0 "load{rate = '300/s', mix = {a = $hangs}}" "$median" "$(hit '150 ms' kill)"
 run 0 'load{think = "1 ms", mix = {a = function() return now() < 1e8 end}}' \
-    "$longest" "$(hit '1 s' kill)"
+    '--set=expect.criteria=[served-load_a_max_ns <= 500 ms, load_a_timeout <= 0]' "$(hit '1 s' kill)"
 
 # Metrics in the summary.
 run 0 'count("b", 2) metric("a_ns", 1500000)'

@@ -104,7 +104,7 @@ expect 0 "$seedbed" run "$scenarios/raft-failover.yaml" --no-out --set duration=
 says 'ok failover_max_ns <= 9 s'
 says 'ok no-leader.max <= 8 s'
 
-# A criterion and a sweep agree on the lower bounds of load{}. One of ten operations times out.
+# A lower bound of load{} in a sweep is endless in a criterion. One of ten operations times out.
 cat >load.yaml <<'END'
 duration: 3 s
 nodes: {count: 1}
@@ -117,7 +117,7 @@ clients:
       end}}
 END
 expect 0 "$seedbed" sweep load.yaml --seeds 1..1 --out load --vary nodes.count=1,3
-for case in 'p50 0 0' 'p99 2 1'; do
+for case in 'p50 0 0' 'p99 1 1'; do
     # shellcheck disable=SC2086  # quantile, exit code, mark
     set -- $case
     expect "$2" "$seedbed" run load.yaml --no-out --set "expect.criteria=[load_a_$1_ns <= 9 s]"

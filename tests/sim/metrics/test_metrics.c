@@ -340,41 +340,48 @@ END_TEST
  *   X     a fault crashes the node      N, H  a partition begins, ends
  *   P, R  the node is paused, resumed   B     operation 1 begins
  *   A     the node answers operation 1  O     operation 0 succeeds within 1 ms
+ *   T     operation 1 times out
  * Runs end at 5000 ms. */
 static const struct {
     const char *name, *steps;
     uint64_t longest_ms, mean_ms, recovery_ms, open_ms, takeover_ms;
 } failovers[] = {
     {"first election", "L100:1 O200:1", 0, 0, 0, 0, 0},
-    {"crash", "L100:1 O200:1 X300:1 L500:2 O600:2", 301, 301, 301, 0, 200},
+    {"crash", "L100:1 O200:1 X300:1 L500:2 O600:2", 201, 201, 301, 0, 200},
     {"a leader that serves nobody",
-     "L100:1 O200:1 X300:1 L400:2 F450:2 L500:3 O700:3", 401, 401, 401, 0, 200},
-    {"two", "L100:1 O200:1 X300:1 L350:2 O399:2 X1000:2 L1200:3 O1299:3", 300,
-     200, 300, 0, 200},
+     "L100:1 O200:1 X300:1 L400:2 F450:2 L500:3 O700:3", 201, 201, 401, 0, 200},
+    {"two", "L100:1 O200:1 X300:1 L350:2 O399:2 X1000:2 L1200:3 O1299:3", 201,
+     126, 300, 0, 200},
     {"an answer on its way", "L100:1 O200:1 B250:0 X300:1 L310:2 A320:1 O499:2",
-     200, 200, 200, 0, 10},
+     21, 21, 200, 0, 10},
     {"a request that is repeated", "L100:1 O200:1 B250:0 X300:1 L310:2 A320:2",
      20, 20, 0, 0, 10},
-    {"cut off and replaced", "L100:1 O200:1 N300:0 L600:2 O699:2 F900:1", 400,
-     400, 400, 0, 300},
+    {"cut off and replaced", "L100:1 O200:1 N300:0 L600:2 O699:2 F900:1", 301,
+     301, 400, 0, 300},
     {"cut off and gives up",
-     "L100:1 O200:1 B290:0 N300:0 A310:1 F500:1 L600:2 O699:2", 400, 400, 400,
+     "L100:1 O200:1 B290:0 N300:0 A310:1 F500:1 L600:2 O699:2", 301, 301, 400,
      0, 300},
-    {"no fault", "N50:0 H60:0 L100:1 O199:1 F300:1 L400:2 O499:2", 300, 300,
+    {"no fault", "N50:0 H60:0 L100:1 O199:1 F300:1 L400:2 O499:2", 101, 101,
      140, 0, 100},
+    {"no fault, and a client waits",
+     "L100:1 O199:1 B250:0 F300:1 L400:2 A500:2", 250, 250, 0, 0, 100},
+    {"a handover between two operations",
+     "L100:1 O200:1 F1000:1 L1002:2 O1100:2", 3, 3, 0, 0, 2},
+    {"a pause after a failure is a wait",
+     "L100:1 O200:1 X300:1 B310:0 T350:0 L400:2 O599:2", 300, 300, 300, 0, 100},
     {"a short pause", "L100:1 O200:1 P300:1 R400:1 O500:1", 0, 0, 0, 0, 0},
-    {"a long pause", "L100:1 O200:1 P300:1 L400:2 R450:1 F460:1 O499:2", 200,
-     200, 0, 0, 100},
+    {"a long pause", "L100:1 O200:1 P300:1 L400:2 R450:1 F460:1 O499:2", 101,
+     101, 0, 0, 100},
     {"never", "L100:1 O200:1 X300:1 B400:0", 4700, 4700, 4700, 4700, 4700},
     {"a relapse", "L100:1 N300:0 H400:0 O500:1 B600:0", 0, 0, 4600, 4600, 0},
     {"no client waits", "L100:1 O200:1 X300:1", 0, 0, 0, 0, 4700},
     {"too late to tell", "L100:1 O200:1 N300:0 B400:0 H4500:0", 0, 0, 500, 500,
      0},
-    {"clients ask late", "L100:1 O200:1 X300:1 L400:2 O3299:2", 3000, 3000,
-     3000, 0, 100},
+    {"clients ask late", "L100:1 O200:1 X300:1 L400:2 O3299:2", 101, 101, 3000,
+     0, 100},
     {"an idle successor is paused twice",
-     "L100:1 O200:1 X300:1 L400:2 P2000:2 R2100:2 P3000:2 R3100:2 O3299:2",
-     3000, 3000, 3000, 0, 100},
+     "L100:1 O200:1 X300:1 L400:2 P2000:2 R2100:2 P3000:2 R3100:2 O3299:2", 101,
+     101, 3000, 0, 100},
     {"clients still wait for the old leader",
      "L100:1 O200:1 B290:0 X300:1 L400:2", 4700, 4700, 4700, 4700, 100},
 };
@@ -410,6 +417,12 @@ failover_step(Maker *maker, char letter, SimTime at, NodeId node)
     } else if (letter == 'P' || letter == 'R') {
         maker_begin(maker, at, node);
         maker_fact(maker, letter == 'P' ? FACT_PAUSE : FACT_RESUME);
+        maker_end(maker);
+    } else if (letter == 'T') {
+        maker_begin(maker, at, 4);
+        maker_timer(maker, 1);
+        effects_probe(&maker->fx, PROBE_CLIENT_OUTCOME,
+                      (uint64_t[]){1, CLIENT_INFO, 2, 1}, 4, slice_text(""));
         maker_end(maker);
     } else if (letter == 'O') {
         client_step(maker, at, 0, 0);

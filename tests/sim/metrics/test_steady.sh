@@ -106,14 +106,14 @@ for group in 0 1; do
     set -- "$@" --set "clients.$group.mix={write: 1}"
 done
 run "$@" --set nodes.config.election_timeout=100..200ms \
-    --set 'expect.criteria=[latency.max <= 2 s, takeover-time <= 1 s]'
+    --set 'expect.criteria=[served-latency.max <= 2 s, takeover-time <= 1 s]'
 says 'takeover-time 0\.... s, failover-time [1-5]\.... s$'
 says "see the clients' timeout"
 says 'startup +0\.... s;'
 says ' availability [0-9.]+ %, steady-latency p50 [0-9.]+ ms, p99 at least about '
 says '^ +clients 1: p50 [0-9.]+ ms, p99 at least about '
 says " availability $(metric steady_availability_ppb | awk '{ printf "%.2f", $1 * 1e-7 }') %"
-says 'ok latency.max <= 2 s: .*operations that got no answer are left out'
+says 'ok served-latency.max <= 2 s'
 is steady_latency_p99_open_ns "$(metric steady_latency_p99_ns)"
 [ "$(metric steady_latency_p50_open_ns)" = 0 ] || fail "the median is marked"
 disable_tools gnuplot
@@ -122,23 +122,19 @@ grep -q 'steady latency p99</dt><dd>[^<]*<span[^>]*>or more' out/report.html ||
     fail "the report does not mark the lower bound"
 enable_tools
 
-# A lower bound can break a criterion, but not meet it.
+# In a criterion, an operation without an answer is endless.
 expect 1 "$seedbed" run s.yaml --no-out "$@" \
     --set 'expect.criteria=[steady_latency_p99_clients_1_ns <= 500 ms]'
-expect 2 "$seedbed" run s.yaml --no-out "$@" \
+expect 1 "$seedbed" run s.yaml --no-out "$@" \
     --set 'expect.criteria=[steady-latency.p99 <= 9 s]'
-says 'not judged, too many operations got no answer'
+says 'endless, because too many operations were not served'
 
 run --set duration=11s
 says 'takeover-time at least 1.000 s, failover-time at least 1.000 s$'
 
 # The pause of a client is no failover time.
 run --set 'clients=[{start: 4 s, think: 14 s, timeout: 5 s}]'
-says 'leader: takeover-time [0-9.]+ s$'
-expect 0 "$seedbed" sweep s.yaml --no-out --jobs 1 --seeds 1..2 \
-    --set 'clients=[{start: 4 s, think: 14 s, timeout: 5 s}]' --vary nodes.count=3,5
-says takeover-time
-! grep failover-time "$folder/stdout" || fail "the table has the pauses of the client"
+says 'leader: takeover-time 1\.[0-9]+ s, failover-time at least 3\.[0-9]+ s$'
 
 run --set duration=3s --set 'clients=[{name: a-b}, {name: a_b}, {name: a-open}]'
 for group in a_b 1 2; do
@@ -170,21 +166,16 @@ idle() {
 idle 0 'takeover-time <= 1 s'
 first=$(($(elected 3e9) - 3000000000)) second=$(($(elected 9e9) - 9000000000))
 is takeover_max_ns $((first > second ? first : second))
-says_not ', failover-time'
-is failover_time_max_idle_ns $(($(metric failover_time_max_ns) - first - second - 100000000)) 1.01
+is failover_time_max_ns $((first + second)) 2
 is recovery_idle_ns 5e9 1.1
 idle 1 'failover-time <= 100 ms'
-for criterion in 'failover-time <= 2 s' 'recovery_ns <= 2 s'; do
-    idle 2 "$criterion"
-    says 'not judged, clients were idle'
-done
+idle 0 'failover-time <= 2 s'
+idle 2 'recovery_ns <= 2 s'
+says 'not judged, clients were idle'
 # The leader has survived the first fault, although no success shows that.
 idle 0 'takeover-time <= 1 s' --set faults.timed.0.nodes=followers \
     --set faults.timed.0.for=10ms --set faults.timed.1.kind=partition
 is takeover_max_ns $(($(elected 9e9) - 9000000000))
-expect 0 "$seedbed" sweep idle.yaml --seeds 1..1 --out idle --vary clients.0.think=200ms,15s
-says 'takeover-time'
-says_not 'failover-time'
 
 # sweep, metric, row, column (6: value, 12: at_least) of a line picture
 cell() {

@@ -29,7 +29,7 @@ for criterion in 'operations_ok >= 1' 'availability >= 10%' 'outage <= 2 s' \
         --set "expect.criteria=[$criterion]"
 done
 expect 2 "$seedbed" run mute.yaml --no-out \
-    --set 'expect.criteria=[latency.p99 <= 5 s]'
+    --set 'expect.criteria=[served-latency.p99 <= 5 s]'
 says 'client programs that never succeeded: counter$'
 expect 0 "$seedbed" run mute.yaml --no-out --set 'clients.1.start=4999 ms' \
     --set 'network.links=delay 5ms'

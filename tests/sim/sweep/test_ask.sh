@@ -156,9 +156,11 @@ clients:
 question: {vary: {clients.0.rate: [20/s, 80/s]}, want: highest, limits: [end-to-end.p99 <= 9 s], seeds: 8}
 END
 ask 0
-says '^With 80/s, work piles up in 8 of 8 seeds'
-ask 0 --set question.want=lowest
+says ' is 20/s: '
+says '^With 80/s, 8 of 8 seeds break .*the queue keeps growing'
 says_not 'piles up'
+ask 0 --set clients.0.rate=80/s --set 'question.vary={clients.1.config.processing: [5 ms, 20 ms]}'
+says '^With 20 ms, work piles up in 8 of 8 seeds'
 
 # Lists and designs.
 scenario 'metric("up_ppb", 1000000000 - 3000000 * x)' 'vary: {nodes.config.x: [2, 1]}' 'want: highest up_ppb'

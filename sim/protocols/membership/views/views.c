@@ -158,6 +158,7 @@ on_probe(void *family, NodeId id, const uint64_t *values, uint32_t probe)
                                                    : "view.ping",
                        wrong);
     } else if (probe == PROBE_VIEW_START) {
+        node->period = values[2];
         node->watches = values[1] != PROBE_VIEW_NOBODY;
         begin(views, node, (NodeId)values[0],
               node->watches ? (unsigned)values[1] : 0);
@@ -205,18 +206,26 @@ on_fact(void *family, const Fact *fact)
          id++) {
         ViewsNode *node = &views->nodes[id];
         unsigned before = node->pauses;
+        bool frozen = views_frozen(node);
 
         if (!fact->hosts[id]) {
             continue;
         }
         if (fact->fault_kind == FAULT_HEAL_CORE) {
             node->pauses = 0;
+            node->slow = 0;
+        } else if (fact->fault_kind == FAULT_SLOW) {
+            SimTime amount = (SimTime)fact->amount;
+
+            node->slow = fact->kind == FACT_FAULT
+                             ? node->slow + amount
+                             : node->slow - MIN(amount, node->slow);
         } else if (fact->fault_kind == FAULT_PAUSE) {
             node->pauses =
                 fact->kind == FACT_FAULT ? before + 1 : before - (before > 0);
         }
         node->unhealthy |= node->pauses > 0 || fact->fault_kind == FAULT_SLOW;
-        if (before > 0) {
+        if (frozen) {
             node->back = checks_now(views->checks);
         }
     }

@@ -27,6 +27,8 @@ typedef struct ViewsNode {
     SimTime *pinged; /* by name: its last PROBE_VIEW_PING; or NULL */
     bool watches;    /* false: PROBE_VIEW_NOBODY */
     unsigned pauses; /* faults that pause it now */
+    SimTime period;  /* of its protocol, or 0 */
+    SimTime slow;    /* what faults add to each of its inputs now */
     bool blocked;
     bool unhealthy; /* it has ever been paused, blocked or slow */
     SimTime back;   /* when it was last away */
@@ -91,10 +93,17 @@ views_accuses(const ViewsEntry *entry)
            entry->state == PROBE_VIEW_DEAD || entry->mistaken;
 }
 
+/* A node that needs a whole period for each input can answer no probe. */
+static inline bool
+views_frozen(const ViewsNode *node)
+{
+    return node->pauses > 0 || (node->period > 0 && node->slow >= node->period);
+}
+
 static inline bool
 views_away(const ViewsNode *node)
 {
-    return node->view == NULL || node->pauses > 0 || node->blocked;
+    return node->view == NULL || views_frozen(node) || node->blocked;
 }
 
 #endif
