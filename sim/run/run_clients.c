@@ -75,6 +75,7 @@ run_clients_observe(RunClients *clients, const Record *record)
     const ClientGroup *group =
         scenario_client_group(scenario, event_cell(record->event));
     Group *own = &clients->groups[group - scenario->clients];
+    const Effect *probe;
 
     g_assert(group != NULL);
     if (!own->answered && record->input != NULL) {
@@ -87,16 +88,25 @@ run_clients_observe(RunClients *clients, const Record *record)
         clients->last_work = event_at(record->event);
     }
     for (unsigned i = 0; i < record->operation_count; i++) {
-        const uint64_t *values = record->operations[i].probe->probe.values;
+        const RecordOperation *operation = &record->operations[i];
+        const uint64_t *values = operation->probe->probe.values;
 
-        if (!record->operations[i].ends) {
+        if (!operation->ends) {
             own->began[values[1] & CLIENT_OPERATION_MAX] = true;
-            own->asked++;
-        } else if (client_served(values)) {
+            own->asked += (operation->flags & CLIENT_FILLER) == 0;
+        } else if (record_served(operation)) {
             own->served = true;
         } else {
             own->failed += values[1] != CLIENT_INFO;
         }
+    }
+    /* The operations of load{} are in no history. */
+    for (unsigned at = 0;
+         !own->served &&
+         (probe = record_next_probe(record, PROBE_BIT(SCRIPT), &at)) != NULL;) {
+        own->asked += probe->probe.values[1] == SCRIPT_OPERATION_BEGUN;
+        own->served = probe->probe.values[1] == SCRIPT_OPERATION_TIME &&
+                      probe->probe.values[3] == CLIENT_OK;
     }
 }
 
