@@ -80,7 +80,7 @@ raft|expect={model: queue}|expect.model|descriptor 3
 script|nodes.config.answers=false|clients.0, expect.script.answered|no host answered it
 script|nodes.config.answer=false|nodes.config.answer|no script reads it
 script|clients.0.config.cut=1ms|faults.ordered|the ordered partition made no difference
-script|clients.0.script=require "load" {users = 1, duration = "1 s", think = "100 ms", mix = {get = function() send(1, {}); sleep("10 ms"); return false end}}|clients.0, clients.0.config.cut|ended in errors
+script|clients.0.script=load{users = 1, duration = "1 s", think = "100 ms", mix = {get = function() send(1, {}); sleep("10 ms"); return false end}}|clients.0, clients.0.config.cut|ended in errors
 broker|clients.1.config.topics=job|clients.1|subscribes to job, where nobody publishes
 broker|clients=[{program: producer, stop: 1 s, config: {topics: jobs}}, {program: consumer, start: 2 s, config: {topics: jobs}}]|clients.1|but got no message
 broker|nodes.config={topic.job.durable: on}|nodes.config.topic.job|nobody publishes to that topic
