@@ -4,6 +4,9 @@
 
 #include <string.h>
 
+/* A selector may have only one choice. */
+#define REDRAWS_MAX 32u
+
 static void resolve_term(const SelectorTerm *term, const ResolveView *view,
                          Stream *stream, uint8_t *set);
 static bool is_meant(const SelectorTerm *term, const ResolveView *view,
@@ -50,6 +53,17 @@ resolve_sides(const char *nodes_text, const char *peers_text,
                      swap ? peers : nodes);
     resolve_selector(swap ? nodes_text : peers_text, &second, stream,
                      swap ? nodes : peers);
+    /* A draw of the same nodes on both sides would hit nobody. */
+    for (unsigned i = 0; !swap && i < REDRAWS_MAX &&
+                         memcmp(nodes, peers, view->host_count + 1) == 0 &&
+                         (has_term(peers_text, SELECTOR_ONE) ||
+                          has_term(peers_text, SELECTOR_RANDOM) ||
+                          has_term(peers_text, SELECTOR_MINORITY) ||
+                          has_term(peers_text, SELECTOR_MAJORITY));
+         i++) {
+        memset(peers, 0, view->host_count + 1);
+        resolve_selector(peers_text, &second, stream, peers);
+    }
 }
 
 bool

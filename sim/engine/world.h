@@ -27,6 +27,7 @@ typedef struct WorldLine {
     NodeId leader;          /* when its targets were chosen, or 0 */
     bool begun;             /* that time has come */
     bool reached;           /* a node has come to its point or function */
+    bool met_process;       /* it was applied to a host that was up */
     bool applied, mattered; /* as in WorldCount */
 } WorldLine;
 

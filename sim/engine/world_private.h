@@ -17,6 +17,7 @@ typedef struct Active {
     unsigned serial; /* names the line in events, as its index may change */
     bool begun, in_force;
     bool applied, mattered;
+    bool met_process;     /* one of its targets was up when it began */
     bool for_good;        /* in force when a core was healed: it never ends */
     bool blocks;          /* it is a block, and not in the gap of a cycle */
     uint64_t cost_before; /* world_account_cost() when it began */

@@ -10,6 +10,7 @@
 #include "nodes/quantity.h"
 #include "sim/carriers/mutant.h"
 #include "sim/engine/resolve.h"
+#include "sim/protocols/protocol_metrics.h"
 #include "sim/run/run_expect.h"
 #include "sim/run/run_observer_private.h"
 #include "sim/scenario/plan_point.h"
@@ -65,12 +66,17 @@ why_impossible(const Scenario *scenario, FaultKind kind, const char *nodes,
                : NULL;
 }
 
-/* A step of the clock also tests that a program does not read it. */
+/* A process is tested by its end or pause, even if it was idle. A step of the
+ * clock also tests that a program does not read it. */
 static bool
 has_tested(const WorldLine *line)
 {
+    FaultKind kind = line->fault->kind;
+
     return line->mattered ||
-           (line->applied && line->fault->kind == FAULT_CLOCK_STEP);
+           (line->met_process &&
+            (fault_kind_is(kind, FAULT_DOWN) || kind == FAULT_PAUSE ||
+             kind == FAULT_CLOCK_STEP));
 }
 
 static const char *
@@ -116,30 +122,17 @@ judges_only_nodes(const Expect *expect)
     return nodes && !clients;
 }
 
-/* Returns true if the clients had done all their work before @at, and nothing
- * else can tell what a fault did then. */
-static bool
-is_after_clients(const RunObserver *observer, SimTime at)
+/* Returns the time after which nothing can tell what a fault did, or SIM_NEVER.
+ * Tasks go on after their submission. */
+static SimTime
+watched_until(const RunObserver *observer, const RunResult *result)
 {
     SimTime last = run_clients_last_work(observer->clients);
 
-    return last != 0 && last < at &&
-           !judges_only_nodes(&observer->scenario->expect);
-}
-
-bool
-run_evidence_may_miss(const Fault *fault)
-{
-    Selector peers = {0};
-    bool drawn = fault->peers != NULL &&
-                 selector_parse(fault->peers, NULL, &peers, NULL) &&
-                 (selector_has(&peers, SELECTOR_ONE) ||
-                  selector_has(&peers, SELECTOR_RANDOM) ||
-                  selector_has(&peers, SELECTOR_MINORITY) ||
-                  selector_has(&peers, SELECTOR_MAJORITY));
-
-    selector_clear(&peers);
-    return drawn;
+    return last == 0 || run_metric(result, METRIC(tasks_submitted)) > 0 ||
+                   judges_only_nodes(&observer->scenario->expect)
+               ? SIM_NEVER
+               : last;
 }
 
 char *
@@ -166,7 +159,8 @@ run_evidence_fault_key(const Scenario *scenario, const Fault *fault)
 }
 
 static void
-judge_timed(const RunObserver *observer, const char *key, const WorldLine *line)
+judge_timed(const RunObserver *observer, const char *key, const WorldLine *line,
+            SimTime watched)
 {
     const Scenario *scenario = observer->scenario;
     const Fault *fault = line->fault;
@@ -198,20 +192,15 @@ judge_timed(const RunObserver *observer, const char *key, const WorldLine *line)
         bool leaderless =
             line->leader == 0 && (names_leader(scenario, fault->nodes) ||
                                   names_leader(scenario, fault->peers));
-        bool unlucky = !leaderless && run_evidence_may_miss(fault);
 
-        checks_lack(
-            checks, unlucky ? EVIDENCE_ONCE : EVIDENCE_MOST, key,
-            "%s hit no node: %s", name,
-            impossible
-                ?: leaderless
-                   ? "no node was the leader then; choose a later `at`"
-               : unlucky
-                   ? "this seed has drawn the same node for `nodes` and `to`"
-               : fault_kind_is(fault->kind, FAULT_DESTROYS)
-                   ? "there was no such data to damage; check `file` "
-                     "and `at`"
-                   : "check `nodes`, `to` and `at`");
+        checks_lack(checks, EVIDENCE_MOST, key, "%s hit no node: %s", name,
+                    impossible
+                        ?: leaderless
+                           ? "no node was the leader then; choose a later `at`"
+                       : fault_kind_is(fault->kind, FAULT_DESTROYS)
+                           ? "there was no such data to damage; check `file` "
+                             "and `at`"
+                           : "check `nodes`, `to` and `at`");
     } else if (!has_tested(line) ||
                (fault->kind == FAULT_MEMORY && impossible)) {
         /* A random fault may have taken its target away. */
@@ -220,7 +209,7 @@ judge_timed(const RunObserver *observer, const char *key, const WorldLine *line)
                                                             : EVIDENCE_ONCE,
                     key, "%s made no difference: %s", name,
                     impossible ?: why_idle(fault->kind));
-    } else if (is_after_clients(observer, line->at)) {
+    } else if (line->at > watched) {
         checks_lack(checks, EVIDENCE_ONCE, key,
                     "%s came after the clients' last request, so nothing "
                     "checked its effect; lower its `at`, or let a client work "
@@ -296,7 +285,7 @@ find_orders(const RunObserver *observer)
 }
 
 static void
-find_faults(const RunObserver *observer)
+find_faults(const RunObserver *observer, SimTime watched)
 {
     const Scenario *scenario = observer->scenario;
     bool mattered[FAULT_KIND_COUNT] = {};
@@ -313,7 +302,7 @@ find_faults(const RunObserver *observer)
             continue;
         }
         if (key != NULL) {
-            judge_timed(observer, key, &line);
+            judge_timed(observer, key, &line, watched);
         } else {
             drawn += line.begun;
             mattered[line.fault->kind] |= has_tested(&line);
@@ -326,8 +315,7 @@ find_faults(const RunObserver *observer)
         observer->options->evidence.skips_random) {
         return;
     }
-    if (drawn == 0 ||
-        (first != SIM_NEVER && is_after_clients(observer, first))) {
+    if (drawn == 0 || (first != SIM_NEVER && first > watched)) {
         bool shut =
             scenario->fault_start >= MIN(scenario->fault_stop, observer->now);
 
@@ -547,7 +535,7 @@ run_evidence_find(const RunObserver *observer, const RunResult *result)
     find_nodes(observer, result);
     run_clients_find_unserved(observer->clients, observer->checks,
                               engine_cells(observer->engine)->ways);
-    find_faults(observer);
+    find_faults(observer, watched_until(observer, result));
     find_orders(observer);
     find_links(observer);
     find_checks(observer, result);

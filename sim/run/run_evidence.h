@@ -12,9 +12,6 @@ void run_evidence_find(const RunObserver *observer, const RunResult *result);
 /* Returns the key of the scenario's timed fault that has become the plan's line
  * @fault, or NULL if there is none. The caller owns it. */
 char *run_evidence_fault_key(const Scenario *scenario, const Fault *fault);
-/* Returns true if both sides of a fault may be the same nodes for some seeds.
- * Then it hits no node. */
-bool run_evidence_may_miss(const Fault *fault);
 /* Returns the netem words that any link may get. Returns all words if they
  * depend on the seed or on a plan. */
 uint32_t run_evidence_link_words(const Scenario *scenario, bool has_plan);

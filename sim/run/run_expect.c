@@ -90,12 +90,8 @@ static bool
 seeds_differ(const RunExpect *run)
 {
     const Scenario *scenario = run->scenario;
-    bool differ = scenario->rate_count > 0 || scenario->swarm_asked;
 
-    for (unsigned i = 0; !differ && i < scenario->timed->count; i++) {
-        differ = run_evidence_may_miss(&scenario->timed->faults[i]);
-    }
-    return differ;
+    return scenario->rate_count > 0 || scenario->swarm_asked;
 }
 
 /* Returns true if a correct program may miss @row under more faults than usual.

@@ -57,6 +57,7 @@ faults:
     - {kind: kill, nodes: leader, every: "1 h", regular: true, for: "30 s"}
 
 expect:
+  may_idle: [faults.random]  # a short trace ends before the first fault
   safety: true
   criteria:
     - jobs-submitted >= 1

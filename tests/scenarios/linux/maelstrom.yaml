@@ -16,3 +16,4 @@ clients:
     script: require "maelstrom"
 faults: {stop: 60 s}
 end_when: [finished >= 1]
+expect: {may_idle: [faults.ordered]}  # nodes need not talk to each other

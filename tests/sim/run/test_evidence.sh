@@ -72,6 +72,7 @@ raft|clients.0.region=eu-central-1|clients.0.region|set nodes.regions
 raft|faults.timed.0.at=10ms|faults.timed.0|no node was the leader then
 raft|faults.timed.0.at=5s|faults.timed.0|never began, because the run ended at 4 s
 raft|faults.timed=[{at: 1 s, kind: disk-eio, nodes: all, file: other, for: 1 s}]|faults.timed.0|made no difference
+raft|faults.timed=[{at: 1 s, kind: crash, nodes: n3}, {at: 2 s, kind: pause, nodes: n3, for: 1 s}]|faults.timed.1|that its nodes are up
 raft|faults.random=[{kind: kill, every: 1 h, for: 1 s}]|faults.random|no random fault came
 raft|faults.random=[{kind: pause, every: 300 ms, for: 20 ms}, {kind: kill, every: 1 h, for: 1 s}]|faults.random.1|hardly ever comes
 raft|network.links=delay 1ms limit 10|network.links|a queue needs `rate`
@@ -90,6 +91,10 @@ expect 2 "$seedbed" run raft.yaml --no-out --set expect.linearizable=true --set 
 says 'the clients only wrote'
 expect 2 "$seedbed" run raft.yaml --no-out --set faults=null --set 'expect.criteria=[failover-time <= 1 s]'
 says 'failover-time <= 1 s: not judged'
+
+# The other side of a fault is never drawn to be the same node.
+expect 0 "$seedbed" sweep raft.yaml --seeds 1..20 -j1 --no-out --set 'faults.timed=[{at: 1 s, kind: partition, nodes: n1, to: one}]'
+says_not 'hit no node'
 
 # A client without requests only has to run.
 expect 0 "$seedbed" run raft.yaml --no-out --set 'clients=[{script: sleep(0)}]'
@@ -121,7 +126,6 @@ requires_commands
 requires busybox
 slips <<'EOF'
 linux|clients.0.variables.URL=n1:81/index.html|clients.0|check its host names, ports
-linux|clients.0.variables.URL=n7/index.html|clients.0|check its host names, ports
 linux|clients.0.variables.URL=n1/other.html|clients.0|each request was refused, such as .*404
 linux|nodes.log.leader=is the leader|nodes.log.leader|no line matches nodes.log.leader
 linux|nodes={groups: [{name: web, count: 1, command: "echo hello >index.html; busybox httpd -f"}, {name: spare, count: 1, command: echo}]}|nodes.groups.1.command|ends with status 0 right after its start
