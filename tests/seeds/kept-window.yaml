@@ -14,6 +14,7 @@ faults:
     - {at: 1100 ms, kind: config, nodes: n1, config: {inflight_max: 256}}
 expect:
   duties: true
+  may_idle: [faults.timed.2]
   # Fact 29 is kv-busy.
   script: on("sometimes", function(seen) if seen.fact == 29 then count("reached") end end)
   criteria: [reached >= 1]

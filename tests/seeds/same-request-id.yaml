@@ -9,6 +9,7 @@ disk: {sync: 50..300 ms}
 clients: [{count: 3, rate: 30/s, mix: {write: 1}, timeout: 600 ms, config: {sessions: on, retry: 40 ms}}]
 expect:
   duties: true
+  may_idle: [clients.0] # a session may expire before its first write
   # Fact 29 is kv-busy.
   script: on("sometimes", function(seen) if seen.fact == 29 then count("reached") end end)
   criteria: [reached >= 1]

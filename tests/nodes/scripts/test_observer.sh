@@ -25,12 +25,13 @@ END
     says "$pattern"
 }
 
-observe 0 'in vain for the fact sad' 'on("sad", error)' \
+observe 2 'in vain for the fact sad' 'on("sad", error)' \
     'local said, roles = latest("said"), latest("raft.role")' \
     'on("node.start", function() count("starts") end)' \
     'on("node.stop", function(_, node) metric("stopped", node + now()) end)' \
     'at_end("all spoke", function()' \
     '  return said[groups.pair[2]].n == 2 and roles[#nodes].term >= 1' 'end)'
+expect 0 "$seedbed" run t.yaml --out o --set 'expect.may_idle=[expect.script.sad]'
 grep -qE '"starts" ?: ?6' o/run.json || fail "not 6 starts"
 grep -qE '"stopped" ?: ?1000000002' o/run.json || fail "n2 did not stop at 1 s"
 digest=$(grep '"digest"' o/run.json)

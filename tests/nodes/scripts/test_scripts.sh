@@ -119,7 +119,8 @@ expect 0 "$seedbed" run t.yaml --no-out --set 'clients.0.start=1 s' \
 script 'local kv, key = require "kv", ("k"):rep(1024)' \
     'local function get() kv.get(key, "100 ms") end' \
     'assert(load{duration = "1 ms", mix = {get = get}}.timeout == 1)'
-expect 0 "$seedbed" run t.yaml --no-out --set expect.linearizable=false
+expect 0 "$seedbed" run t.yaml --no-out --set expect.linearizable=false \
+    --set 'expect.may_idle=[clients.0]'
 
 # Mistakes that are found before the run.
 script 'local x = 1' 'x = = 2'

@@ -111,7 +111,7 @@ ends='--set=end_when=[done >= 1]'
 run 1 "$closed sleep('1 s') count('done') background(function() while true do sleep('1 ms') end end)" \
     "$longest" "$ends"
 says 'end_when is met'
-run 0 "count('done')" '--set=end_when=[dome >= 1]'
+run 2 "count('done')" '--set=end_when=[dome >= 1]'
 says 'end_when names dome'
 # Operations that wait for a user are not known then.
 median='--set=expect.criteria=[load_a_p50_ns <= 100 ms]'

@@ -65,6 +65,7 @@ done
 
 # While the disk stalls, a subscription begins, gets an event, expires and begins again.
 # The subscriber gets all answers at once, and must still get the last event.
+# The first operator times out during the stall, but its order is carried out.
 run 0 outage --set nodes.config.pending_max_wait=1h \
     --set duration=15s --set nodes.config.subscriber_timeout=1s \
     --set 'faults.timed=[{at: 2900 ms, kind: disk-slow, nodes: n1, amount: 6 s, for: 1 s},
@@ -72,7 +73,7 @@ run 0 outage --set nodes.config.pending_max_wait=1h \
     --set 'clients=[{program: cluster-events, start: 3 s, rate: 10/s, timeout: 1 min, config: {retry: 1 min}},
                     {program: cluster-operator, start: 3500 ms, think: 1 min, config: {drain: "2"}},
                     {program: cluster-operator, start: 13 s, think: 1 min, config: {resume: "2"}}]' \
-    --set 'expect={criteria: [member-events-processed >= 2]}'
+    --set 'expect={criteria: [member-events-processed >= 2], may_idle: [clients.1]}'
 
 # stall TIME CRITERION: the leader commits nothing for a while.
 stall() {
@@ -96,7 +97,7 @@ for criterion in 'approvals-rejected <= 0' 'members-drained <= 0' \
     run 2 quorum --set 'clients=[]' --set "expect={criteria: [$criterion]}"
 done
 
-run 0 outage --set nodes.config.role-n9=worker
+run 2 outage --set nodes.config.role-n9=worker
 says 'role-n9 has no effect'
 run 1 lifecycle --set nodes.config.approve_tags=null
 says 'approve_tags has no effect'
@@ -107,9 +108,10 @@ for each in approval lifecycle offline outage quorum swarm; do
 done
 
 # Many new nodes soon find the only founder, and 100 of them may wait.
+# The subscriber does not find the leader in that time.
 run 0 outage --set nodes.count=120 --set duration=2s --set 'faults={}' \
     --set nodes.config.approval=manual \
-    --set 'expect={criteria: [approvals-pending >= 100, approvals-pending <= 100]}'
+    --set 'expect={criteria: [approvals-pending >= 100, approvals-pending <= 100], may_idle: [clients.0]}'
 
 # The clocks of this scenario are faster than this margin allows.
 run 1 offline --set nodes.config.drift_margin=0.05%

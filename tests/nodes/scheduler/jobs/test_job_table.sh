@@ -26,7 +26,7 @@ large,21,1,9,0,1000,
 waits,23,1,1,0,20,
 late,900,1,1,0,1000,
 END
-expect 0 run --set clients.0.input_file=all.csv
+expect 2 run --set clients.0.input_file=all.csv
 table 1,3-12,14- <<'END'
 a,10,2,120,1,COMPLETED_SUCCESSFULLY,10,100,110,0,100,0-1,4,1,0,0,5
 b,11,2,,0,COMPLETED_FAILED,11,10,21,0,10,2-3,4,1,0,0,
@@ -96,10 +96,10 @@ END
 
 # A sweep that covers a part of its trace says so. Long times are in hours.
 printf '%s\n' submit,run,cpus,wait 0,18000,8,1800 1,5,8,90000 90000,5,1,0 >long.csv
-expect 0 "$seedbed" sweep "$scenarios/jobs-trace.yaml" --seeds 1..1 --out cut \
+expect 2 "$seedbed" sweep "$scenarios/jobs-trace.yaml" --seeds 1..1 --out cut \
     --set clients.0.input_file=long.csv --set duration=6h --set nodes.config.cpus-n4=8 \
     --vary nodes.config.policy=fcfs,easy
-says 'not judged .* covers only 2 of 3 jobs; set duration to at least "26 h"'
+says 'unknown: in every run, .* covers only 2 of 3 jobs; set duration to at least "26 h"'
 says 'recorded-wait.mean 12.750 h'
 # The chart does not round to its unit, which is the hour.
 printf '%s\n' submit,run,cpus,wait 0,5,1,1800 100,5,1,90000 >half.csv

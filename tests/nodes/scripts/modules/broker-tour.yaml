@@ -78,4 +78,5 @@ clients:
       sleep("1 s")
 expect:
   safety: true
+  may_idle: [clients.0] # nobody publishes to c
   criteria: [finished >= 1]
