@@ -22,14 +22,16 @@ run() {
     shift
     expect "$code" "$seedbed" run stays.yaml --no-out "$@"
 }
+# The large write of clients.2 hangs, or comes after the end of a short run.
+large='expect.may_idle=[clients.2]'
 # Only the lasting check sees $1 in the core $2, and a leader that gives way ends it.
 stuck() {
     text=$1 core=$2
     shift 2
     run 1 "$@"
     says "$text"
-    run 0 "$@" --set expect.liveness.lasting=false --set "expect.liveness.core=$core"
-    run 0 "$@" --set nodes.config.check_quorum=on
+    run 0 "$@" --set "$large" --set expect.liveness.lasting=false --set "expect.liveness.core=$core"
+    run 0 "$@" --set "$large" --set nodes.config.check_quorum=on
 }
 stuck 'waited for its commit since 10' '[n2, n3]' --set 'clients.0.mix={read: 1}'
 stuck 'n2 had applied only' '[n2, n3, n4]' --set nodes.count=5 --set 'faults.timed=[
@@ -40,14 +42,14 @@ run 0 --set nodes.config.check_quorum=on \
 # It also gives way if writes are rare.
 run 0 --set nodes.config.check_quorum=on --set 'clients.0.think=6 s' \
     --set "faults.timed=[$slow, {at: 2 s, kind: partition, nodes: n1, to: n2}]" \
-    --set 'expect={criteria: [operations_ok >= 3]}'
+    --set 'expect={criteria: [operations_ok >= 3]}' --set "$large"
 # The core sends its clients to a slow leader that stays. Commits do not hide that.
 run 1 --set "faults.timed=[$slow, {at: 2 s, kind: partition, nodes: n1, to: n2}]" --set clients.0.timeout=500ms
 says "no client's operation ended ok|had succeeded since"
 # If the others need the slow node, it leads again, and ever longer.
 run 0 --set nodes.config.check_quorum=on --set 'duration=2 min' --set 'clients.0.timeout=10 s' \
     --set "faults.timed=[$slow, {at: 2 s, kind: kill, nodes: n2}]" \
-    --set 'expect={duties: true, elections: 1..8, criteria: [operations_ok >= 30]}'
+    --set 'expect={duties: true, elections: 1..8, criteria: [operations_ok >= 30]}' --set "$large"
 
 # raft-kv answers no client of the counter.
 run 1 --set 'clients=[{rate: 9/s, stop: 5 s}, {program: counter, rate: 9/s}]' --set expect.linearizable=false
@@ -61,7 +63,7 @@ while true do history.invoke("read", "k"):ok() sleep("1 s") end
 EOF
 run 1 --set 'clients=[{script_file: hang.lua, background: true}]'
 says 'no operation that is not a read had succeeded since 2'
-run 2 --set 'clients=[{rate: 9/s, stop: 5 s}]'
+run 2 --set 'clients=[{rate: 9/s, stop: 5 s}]' --set 'expect.may_idle=[faults.timed.0]'
 says 'no work towards the end'
 run 254 --set 'expect.liveness={lasting: true}'
 
@@ -80,7 +82,7 @@ for _, pause in ipairs{$*} do
   call:fail()
 end
 EOF
-    run "$code" --set 'clients=[{script_file: fails.lua, start: 3 s}]'
+    run "$code" --set 'clients=[{script_file: fails.lua, start: 3 s}]' --set 'expect.may_idle=[faults.timed.0]'
 }
 fails 1 0, 500, 500, 500, 500, 500
 fails 2 0, 2000, 2000
@@ -88,7 +90,7 @@ says 'too few to blame the core'
 fails 0 0, 0, 0, 3500, 0, 0
 # A quiet client gives enough evidence if it insists.
 for insists in 2:off 1:on; do
-    run "${insists%:*}" --set expect.linearizable=false \
+    run "${insists%:*}" --set expect.linearizable=false --set 'expect.may_idle=[clients.0, faults.timed.0]' \
         --set "clients=[{program: counter, think: 4 s, config: {insists: ${insists#*:}}}]"
 done
 # Evidence that comes late gives the same text as at the deadline, for accepted failures.
@@ -96,7 +98,7 @@ run 1 --set 'clients=[{program: counter, think: 500 ms}]' --set expect.lineariza
 says "no client's operation ended ok"
 # The only write in time goes to the dead leader, over an old connection.
 for lasting in 0:true 2:false; do
-    run "${lasting%:*}" --set "expect.liveness.lasting=${lasting#*:}" --set duration=16s \
+    run "${lasting%:*}" --set "expect.liveness.lasting=${lasting#*:}" --set duration=16s --set "$large" \
         --set 'clients.0={start: 1 s, think: 3 s, timeout: 7 s, mix: {write: 1}}' \
         --set clients.2.start=1h --set 'faults.timed=[{at: 3 s, kind: crash, nodes: n1}, {at: 3500 ms, kind: heal-core, nodes: [n2, n3]}]'
 done
@@ -105,16 +107,17 @@ removes() {
     code=$1 operator="{program: members, start: 1500 ms, think: $2, config: {$3}}" random=$4
     shift 4
     run "$code" --set "clients.2=$operator" --set "faults.random=[$random]" --set faults.stop=2s \
-        --set 'faults.timed=[{at: 2 s, kind: kill, nodes: n1}]' "$@"
+        --set 'faults.timed=[{at: 2 s, kind: kill, nodes: n1}]' --set 'expect.may_idle=[faults.random]' "$@"
 }
-removes 2 1h 'remove: 2' ''
-removes 0 1h 'remove: 2' '{kind: reset, every: 1 h}'
+excused='expect.may_idle=[faults.random, expect]'
+removes 2 1h 'remove: 2' '' --set "$excused"
+removes 0 1h 'remove: 2' '{kind: reset, every: 1 h}' --set "$excused"
 says 'not judged, the core has no majority'
 removes 0 100ms 'protect: 2 3' ''
 removes 254 1h 'protect: 1 2 3' ''
 # Such brokers confirm nothing, so the excuse also covers safety.
 removes 0 1h 'remove: 2' '{kind: reset, every: 1 h}' --set 'nodes={count: 3, program: broker}' \
-    --set 'clients.0={program: producer, start: 3 s, config: {topics: jobs}}' --set expect.safety=true
+    --set 'clients.0={program: producer, start: 3 s, config: {topics: jobs}}' --set expect.safety=true --set "$excused"
 says 'safety: not judged, no message was confirmed'
 # All nodes are founders, and one never starts.
 run 2 --set nodes.config.founders=3 --set 'faults.timed=[{at: 0 s, kind: kill, nodes: n1}]' --set 'expect.liveness.core=[n2, n3]'
@@ -129,12 +132,12 @@ says 'ok drained_within'
 for fault in 0:disk-wipe 1:reset; do
     run "${fault%:*}" --set duration=4s --set nodes.config.founders=1 \
         --set "faults.timed=[{at: 2 s, kind: ${fault#*:}, nodes: n1}, {at: 3 s, kind: crash, nodes: n1}]" \
-        --set 'expect={script: "latest(\"node.start\") at_end(\"excused\", excused)"}'
+        --set 'expect={script: "latest(\"node.start\") at_end(\"excused\", excused)"}' --set "$large"
 done
 for node in 0:n1 1:n2; do
     run "${node%:*}" --set duration=4s --set nodes.config.founders=1 \
         --set "faults.timed=[{at: 3 s, kind: crash, nodes: ${node#*:}}]" \
-        --set 'expect={script: "latest(\"node.start\") at_end(\"no quorum\", lacks_quorum)"}'
+        --set 'expect={script: "latest(\"node.start\") at_end(\"no quorum\", lacks_quorum)"}' --set "$large"
 done
 # A node may lag if it is cut off from a working leader.
 run 0 --set 'faults.timed=[{at: 2 s, kind: partition, nodes: n1, to: n2}]'

@@ -14,7 +14,10 @@ clients:
   - {name: app, zone: a, command: 'a=$(date +%s); sleep 4; test $(($(date +%s) - a)) = 4'}
   - {script: 'sleep("4 s")'}
 END
-step() { expect "$1" "$seedbed" run s.yaml --out run --trace text --set "faults.timed=[{at: 1 s, kind: clock-step, nodes: $2, amount: -1 h}]"; }
+step() {
+    rm -rf run
+    expect "$1" "$seedbed" run s.yaml --out run --trace text --set "faults.timed=[{at: 1 s, kind: clock-step, nodes: $2, amount: -1 h}]"
+}
 for nodes in clients c2 app '[zone:a, app:1]'; do
     step 1 "$nodes"
     [ ! -s stderr ] || fail "$nodes: $(cat stderr)"
@@ -29,22 +32,25 @@ expect 1 "$seedbed" run "$@" --set 'faults.timed=[{at: 0 s, kind: clock-drift, n
 "$seedbed" run "$@" --set 'faults.timed=[{at: 0 s, kind: clock-drift, nodes: c2, amount: -100000 ppm}]' >stdout || :
 says_not woken
 
-# warns FAULT TEXT [OPTION]
-warns() {
-    "$seedbed" sweep s.yaml --seeds 1..1 --jobs 1 --out sweep --set "faults.$1" ${3:+"$3"} >stdout 2>stderr || :
-    [ "$(grep 'cannot hit' stderr)" = "${2:+seedbed sweep: warning: $2}" ] || fail "$1: $(cat stderr)"
-    says '1 seed'
+# misses FAULT REASON [OPTION]: without a REASON, the fault is possible.
+misses() {
+    code=0
+    "$seedbed" run s.yaml --no-out --set "faults.$1" ${3:+"$3"} >stdout 2>stderr || code=$?
+    says '^(PASS|UNKNOWN) '
+    if [ -n "$2" ]; then
+        [ $code = 2 ] || fail "$1: exit code $code"
+        says "^  faults\.${1%%=*}\.0 .*(hit no node|made no difference): $2\$"
+    else
+        says_not 'only nodes|has no clients|no leader is known|no other node|no effect on Linux'
+    fi
 }
-warns 'timed=[{at: 1 s, kind: disk-full, nodes: [n1, app]}]' \
-    'faults.timed has a fault disk-full that cannot hit [n1, app]: it hits only nodes, not clients'
-warns 'timed=[{at: 1 s, kind: pause, nodes: clients}]' \
-    'faults.timed has a fault pause that cannot hit clients: the scenario has no clients' --set=clients=[]
+misses 'timed=[{at: 1 s, kind: disk-full, nodes: [n1, app]}]' 'it hits only nodes, not clients'
+misses 'timed=[{at: 1 s, kind: pause, nodes: clients}]' 'the scenario has no clients' --set=clients=[]
 leader='random=[{kind: pause, nodes: leader, every: 2 s, for: 1 ms}]'
-warns "$leader" 'faults.random has a fault pause that cannot hit leader: no leader is known; set nodes.log.leader'
-warns "$leader" '' --set=nodes.log.leader=leads
-warns 'timed=[{at: 1 s, kind: partition, nodes: n1}]' \
-    'faults.timed has a fault partition that cannot hit n1: there is no other node; add `to: clients`'
-warns 'timed=[{at: 1 s, kind: partition, nodes: n1, to: clients}]' ''
-warns 'timed=[{at: 1 s, kind: memory, nodes: n1, amount: 1 MiB}]' \
-    'faults.timed has a fault memory that cannot hit n1: it has no effect on Linux programs'
-warns 'nemesis=[all]' ''
+misses "$leader" 'no leader is known; set nodes.log.leader'
+misses "$leader" '' --set=nodes.log.leader=leads
+misses 'timed=[{at: 1 s, kind: partition, nodes: n1}]' 'there is no other node; add .to: clients.'
+misses 'timed=[{at: 1 s, kind: partition, nodes: n1, to: clients}]' ''
+misses 'timed=[{at: 1 s, kind: memory, nodes: n1, amount: 1 MiB}]' \
+    'it has no effect on Linux programs; set memory_limit'
+misses 'nemesis=[all]' ''

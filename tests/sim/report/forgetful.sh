@@ -11,4 +11,5 @@ faults:
   timed:
     - {at: 650 ms, kind: crash, nodes: n1, for: 10 ms}
     - {at: 900 ms, kind: disk-slow, nodes: n2, amount: 1 ms, for: 500 ms}
+expect: {may_idle: [faults.timed.1]}
 END

@@ -12,7 +12,7 @@ run() {
     out=$1
     shift
     expect 0 "$seedbed" run "$scenarios/raft-partition.yaml" --seed 7 \
-        --out "$out" --quiet --set 'duration=9 s' --set expect={} "$@"
+        --out "$out" --quiet --set 'duration=9 s' --set 'expect={may_idle: [faults.timed.1]}' "$@"
 }
 
 run a --trace binary

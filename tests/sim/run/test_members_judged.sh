@@ -16,7 +16,8 @@ clients:
   - {program: members, think: 300 ms, config: {transfer: 1}}
 faults: {timed: [{at: 1 s, kind: kill, nodes: n2, for: 500 ms}]}
 EOF
-expect 2 "$seedbed" run mute.yaml --no-out --set expect.linearizable=true
+expect 2 "$seedbed" run mute.yaml --no-out --set expect.linearizable=true \
+    --set 'expect.may_idle=[clients.0, expect.linearizable]'
 says 'not judged, no operation succeeded$'
 says_not 'operation succeeds'
 expect 1 "$seedbed" run mute.yaml --no-out --set 'expect.recovery_within=2 s'
@@ -28,12 +29,12 @@ for criterion in 'operations_ok >= 1' 'availability >= 10%' 'outage <= 2 s' \
     expect 1 "$seedbed" run mute.yaml --no-out \
         --set "expect.criteria=[$criterion]"
 done
-expect 2 "$seedbed" run mute.yaml --no-out \
+expect 2 "$seedbed" run mute.yaml --no-out --set 'expect.may_idle=[clients.0]' \
     --set 'expect.criteria=[served-latency.p99 <= 5 s]'
-says 'client programs that never succeeded: counter$'
-expect 0 "$seedbed" run mute.yaml --no-out --set 'clients.1.start=4999 ms' \
-    --set 'network.links=delay 5ms'
-says_not 'never succeeded'
+says 'served-latency.p99 <= 5 s: not judged'
+expect 2 "$seedbed" run mute.yaml --no-out
+says '^  clients.0 \(counter\) was never served'
+says_not 'clients.1'
 
 # Node 4 replaces node 1, and node 5 is spare.
 cat >replace.yaml <<'EOF'
@@ -46,7 +47,7 @@ expect: {caught_up_within: 1 s, criteria: [consistent, converged]}
 EOF
 expect 0 "$seedbed" run replace.yaml --out replace --trace text
 says 'ok consistent'
-says_not 'never succeeded'
+says_not 'never served'
 expect 0 cat replace/trace.txt
 says 'raft.members: index [0-9]+, voters n2 n3 n4, old_voters n1 n2 n3'
 expect 0 cat replace/roles.csv

@@ -69,23 +69,24 @@ for criterion in 'failover-time <= 2 s' 'failover_time_mean_ns <= 2 s' \
 done
 
 # A wait that never began meets no bound. At 0 s there is no leader to crash.
+# Arguments: exit code, criteria, faults, keys of the clients, parts that may idle.
 unmeasured() {
     rm -rf out
     expect "$1" "$seedbed" run "$scenarios/raft-partition.yaml" --out out \
-        --set 'duration=2 s' --set "expect={criteria: [$2]}" \
+        --set 'duration=2 s' --set "expect={criteria: [$2], may_idle: [${5:-}]}" \
         --set "faults={$3}" --set "clients=[{count: 2, rate: 100/s${4:-}}]"
 }
 miss='timed: [{at: 0 s, kind: crash, nodes: leader}]'
 for name in takeover-time failover-time failover_time_mean_ns no-leader.max; do
-    unmeasured 2 "$name <= 1 s" "$miss"
+    unmeasured 2 "$name <= 1 s" "$miss" '' faults.timed.0
     says 'not judged, (no leader was lost|no client needed a new leader)'
 done
-unmeasured 0 'failover-time <= 0 s' "$miss"
-unmeasured 0 'takeover-time <= 1 s' 'random: [{kind: crash, every: 1000 s}]'
+unmeasured 0 'failover-time <= 0 s' "$miss" '' faults.timed.0
+unmeasured 0 'takeover-time <= 1 s' 'random: [{kind: crash, every: 1000 s}]' '' 'faults.random, expect'
 says 'not judged'
 unmeasured 2 'takeover-time <= 1 s' ''
 unmeasured 2 'leader within 1 s of crash' ''
-unmeasured 0 'failover-time <= 1 s, no-leader.max <= 1 s, recovery_ns <= 1 s' ''
+unmeasured 0 'failover-time <= 1 s, no-leader.max <= 1 s, recovery_ns <= 1 s' '' '' expect
 says 'not judged, no client began an operation after a fault'
 unmeasured 0 'steady-outage <= 100 ms' ''
 unmeasured 2 'steady-outage <= 100 ms' '' ', stop: 100 ms'
@@ -138,11 +139,11 @@ run 0 '{at: 1 s, kind: stop, nodes: all, for: 1 s, amount: 100 ms}'
 stores '"halts":0,'
 
 run 0 '{at: 1 s, kind: pause, nodes: n1, for: 2 s},
-    {at: 2 s, kind: heal-core, nodes: all}, {at: 5 s, kind: kill, nodes: n1}'
+    {at: 2 s, kind: heal-core, nodes: all}, {at: 5 s, kind: kill, nodes: n1}' 'may_idle: [faults.timed.2]'
 says '^ +1 cut short when the nodes were healed$'
 says '^ +1 did not begin before the run ended$'
 stores '"pause"[^}]*"after_end":0,"cut_short":1'
 stores '"kill"[^}]*"after_end":1,"cut_short":0'
 
-expect 0 "$seedbed" run one.yaml --no-out --set 'duration=1 ns'
+expect 0 "$seedbed" run one.yaml --no-out --set 'duration=1 ns' --set 'expect.may_idle=[nodes]'
 says '; 1 event$'

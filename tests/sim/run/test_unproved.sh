@@ -51,17 +51,19 @@ while IFS='|' read -r expectation reason more; do
     says "^  .*not judged, $reason\$"
 done <<'EOF'
 criteria: [leader within 1 s of crash]|it did not happen|
-leader_within: 4 s|the run ended before the time was up|network: {links: loss 100%}
+leader_within: 4 s, may_idle: [nodes]|the run ended before the time was up|network: {links: loss 100%}
 recovery_within: 1 s|it did not happen|clients: [{count: 1}]
 caught_up_within: 4 s|the run was too short|
 caught_up_within: 1 s|the last fault was too late|faults: {timed: [{at: 2500 ms, kind: crash, nodes: n1, for: 10 ms}]}
 liveness: {within: 2 s}|the run ended before the time was up|faults: {stop: 2 s, random: [{kind: crash, every: 5 s, for: 1 s, nodes: one}]}
 EOF
 printf 'duration: 3 s\nexpect: {criteria: [leader within 1 s of pause]}\n' >calm.yaml
-expect 0 "$seedbed" run calm.yaml --no-out \
+expect 0 "$seedbed" run calm.yaml --no-out --set 'expect.may_idle=[faults.random, expect]' \
     --set 'faults.random=[{kind: pause, every: 1000 s, for: 1 s, nodes: one}]'
 says '-- leader within 1 s of pause: not judged, it did not happen$'
-expect 0 "$seedbed" run "$scenarios/raft-rival.yaml" --seed 2 --no-out
+# At 0 s there is no leader to cut off.
+expect 2 "$seedbed" run "$scenarios/raft-rival.yaml" --no-out --set faults.timed.0.at=0s \
+    --set 'expect.may_idle=[faults.timed.0]'
 says '^ +1 hit no node$'
 says '-- progress within 1 s of last-change: not judged, it did not happen$'
 
@@ -123,6 +125,7 @@ duration: 5 s
 nodes: {count: 3}
 clients: [{count: 3}]
 faults: {timed: [{at: 1 ms, kind: kill, nodes: [n1, n2]}]}
+expect: {may_idle: [nodes, clients.0]}
 EOF
 expect 0 "$seedbed" run dead.yaml --no-out
 says '^  criteria +-- linearizable: not judged, no operation succeeded$'
@@ -138,7 +141,7 @@ faults:
     - {at: 1 s, kind: clock-step, nodes: n2, amount: 0 ms}
     - {at: 2 s, kind: pause, nodes: n2, for: 100 ms}
 EOF
-expect 0 "$seedbed" run idle.yaml --no-out
+expect 0 "$seedbed" run idle.yaml --no-out --set 'expect.may_idle=[faults.timed.0]'
 says '^ +2 made no difference: clock-step, disk-eio$'
 
 # The summary says how far states were compared.

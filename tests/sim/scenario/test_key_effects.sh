@@ -9,8 +9,14 @@ echo '{duration: 1 s, clients: [{rate: 50/s}]}' >bare.yaml
 
 # Prints the digest, and the metrics that only labels change.
 outcome() {
-    "$seedbed" run bare.yaml --seed 1 --no-out --json "$@" 2>stderr |
-        grep -E '"(digest|cross_.*)"' || :
+    "$seedbed" run bare.yaml --seed 1 --no-out --json "$@" >run.json 2>stderr || :
+    grep -E '"(digest|cross_.*)"' run.json || :
+}
+
+# pattern: a warning or the missing evidence of the last run begins with it.
+explains() {
+    grep -q "warning: $1" stderr ||
+        { grep -q '^  "verdict" : "unknown"' run.json && grep -q "\" : \"$1" run.json; }
 }
 bare=$(outcome)
 [ ! -s stderr ] || fail "the bare run says: $(cat stderr)"
@@ -21,8 +27,8 @@ try() {
     if [ -z "$found" ]; then
         grep -q 'a key for Linux programs' stderr || fail "$(cat stderr)"
     elif [ "$found" = "$bare" ]; then
-        grep -q "warning: ${1%.*}.*${1##*.}" stderr || fail "$1=$2 is silently ignored"
-    elif grep -q effect stderr; then
+        explains "${1%.*}.*${1##*.}" || fail "$1=$2 is silently ignored"
+    elif grep -E '(no|without) effect' run.json >>stderr || grep -q effect stderr; then
         fail "$1=$2 changes the run, but: $(cat stderr)"
     fi
 }
@@ -63,7 +69,7 @@ warns() {
     pattern=$1
     shift
     outcome "$@" >stdout
-    grep -q "warning: $pattern" stderr || fail "no warning with $*: $(cat stderr)"
+    explains "$pattern" || fail "no explanation with $*: $(cat stderr)"
 }
 warns 'network.links has a distribution' --set 'network.links=delay 1ms distribution normal'
 warns 'nodes.zones has more names' --set 'nodes.zones=[a, b, c, d, e, f]'

@@ -73,7 +73,7 @@ expect 2 "$seedbed" merge abc c ab --junit abc.xml
 grep -q 'tests="18" failures="0" errors="1"' abc.xml &&
     grep -q 'seeds are missing: 11\.\.13$' abc.xml || fail "$(head abc.xml)"
 # A later merge does not forget a part that was left out.
-ring alien --seeds 11..12 --set duration=1s
+ring alien --seeds 11..12 --set duration=2s
 expect 2 "$seedbed" merge lower ab alien --leave-out
 expect 2 "$seedbed" merge upper lower
 says '^  left out    from lower: alien: '
