@@ -4,6 +4,7 @@ nodes: {count: 1, command: [./bare, server], share: [bare]}
 clients:
   - {count: 2, command: [./bare, client], share: [bare]}
   - {command: [./bare, loop], share: [bare]}
+expect: {may_idle: [clients.1]}  # It writes once, and reads no answer.
 network: {links: delay 1ms 500us loss 1%}
 faults:
   timed:

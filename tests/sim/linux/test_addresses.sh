@@ -25,6 +25,7 @@ nodes: {count: 1, command: sleep 99}
 clients:
   - {user: root, command: python3 -S one_host.py, share: [one_host.py]}
   - {command: python3 -S monitor.py, share: [monitor.py]}
+expect: {may_idle: [clients.0]}  # It only talks to its own host.
 END
 expect 0 "$seedbed" run one.yaml --out run
 

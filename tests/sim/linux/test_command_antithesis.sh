@@ -93,7 +93,8 @@ faults:
 END
 echo true | client 2
 says 'no program has reported setup_complete'
-client 0 --set 'nodes.command=while sleep 0.5; do echo tick; done' <<'END'
+client 0 --set 'nodes.command=while sleep 0.5; do echo tick; done' \
+    --set 'expect.may_idle=[faults.timed.1]' <<'END'
 sleep 3; setup; sleep 2
 ! "$ANTITHESIS_STOP_FAULTS" soon && "$ANTITHESIS_STOP_FAULTS" 2.5
 END

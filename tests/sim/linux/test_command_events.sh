@@ -9,7 +9,7 @@ printf '#!/bin/sh\necho >>"%s"\nexec "%s" "$@"\n' "$folder/starts" \
 chmod +x counted
 cat >s.yaml <<'YAML'
 duration: 9 s
-expect: {linearizable: false}
+expect: {linearizable: false, may_idle: [clients.1]}  # Its read stays open.
 nodes:
   groups:
     - {name: counted, count: 1, program: ./counted, isolation: process}

@@ -40,13 +40,13 @@ faults:
     - {at: 5 s, kind: stop, nodes: n1, for: 1 s}
     - {at: 7 s, kind: memory, nodes: n1, amount: 1 MiB}
 YAML
-run 0
+run 2
+says 'faults.timed.3 .memory at 7 s. made no difference: it has no effect on Linux programs'
+run 0 --set 'expect.may_idle=[faults.timed.3]'
 printed '^\[  2\..*\| new 2$'
 printed '^\[  4\..*\| old 1$'
 printed '^\[  6\..*\| old 1$'
 says_not 'did not stop in time'
-cat stdout stderr | grep -q 'the fault memory has no effect on Linux programs' ||
-    fail "nothing is said about the fault memory"
 run 254 --set faults.timed.1.program=newer
 complains "seedbed run: line 2 of the plan: program: found no such name in \
 nodes.versions, expected one for nodes with a Linux program"

@@ -30,6 +30,7 @@ clients:
     command: |
       echo "client $CLIENT is $NODE_NAME"; grep n2 /etc/hosts
       echo kept >file; sync file; cat file
+expect: {may_idle: [nodes.groups.0.command]}
 YAML
 SECRET=leak
 export SECRET

@@ -14,10 +14,11 @@ expect 0 "$seedbed" report run
 grep -q 'paused, 1.0.. s to 1.8.. s' run/report.html || fail "the report does not show the standstill"
 run 0 --set "$fixed" --set 'faults.timed.0.for=400 ms'
 printed '^\[  1\.4[5-9]'
-run 0 --set faults.timed.0.function=missing
+run 2 --set faults.timed.0.function=missing
+says 'never struck, because no node got to "missing"'
 says_not 'stalls in'
 expect 2 "$seedbed" sweep s.yaml --repeat 1 --no-out --set faults.timed.0.function=missing
-says 'no run judged a fault at "missing"'
+says 'in every run, faults.timed.0 .* never struck, because no node got to "missing"'
 
 # Without symbols, the function has its address.
 address=$(nm race | sed -n 's/^0*\(.*\) T commit$/\1/p')

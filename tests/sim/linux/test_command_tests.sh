@@ -246,8 +246,9 @@ for line in 'No tests found, exiting with code 0' '[INFO] Tests are skipped.' \
     echo "echo '$line'" | client 2 "$awaited"
     says 'ran no test'
 done
-run 0
-echo 'echo Ran 0 tests; echo Ran 2 tests' | client 0 "$awaited"
+run 2
+says 'ran no test'
+echo 'echo Ran 0 tests; echo Ran 2 tests' | client 0 "$awaited" --set 'expect.may_idle=[faults.timed.0]'
 says 'only the exit status was judged'
 sweep() {
     status=$1 && shift
@@ -255,19 +256,19 @@ sweep() {
         --out vain --junit vain.xml "$@"
 }
 sweep 2 "$awaited"
-says 'unknown: in every run, the clients ended before a fault began'
+says 'unknown: faults.timed.0 .* never began, because the run ended'
 mkdir -p nights/2026-01-01 && cp -r vain nights/2026-01-01/s
-"$seedbed" trend nights 2>&1 | grep -q 'clients ended before' ||
+"$seedbed" trend nights 2>&1 | grep -q 'never began' ||
     fail "trend lacks the reason"
 sweep 2 "$awaited" --set 'faults={random: [{kind: kill, every: 100 h}]}'
-says 'unknown: no fault was drawn in any run'
+says 'unknown: no random fault came'
 sweep 0 "$awaited" --set faults=null
 sweep 0 --set duration=1s
 echo 'sleep 4' >c.sh
 sweep 2 "$awaited"
 says 'unknown: no fault mattered'
 sweep 2 "$awaited" --set faults.timed.0.nodes=leader
-says 'unknown: no fault hit a node in any run$'
+says 'unknown: faults.timed.0 .* hit no node: no leader is known'
 sweep 0 "$awaited" --set faults.timed.0.kind=kill
 printf 'sleep 2; sh junit.sh good "a\357\277\277=EPIPE"' >c.sh
 sweep 2

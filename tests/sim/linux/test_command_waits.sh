@@ -43,6 +43,7 @@ clients:
     script: |
       print(connect("db:81"))
       print(pcall(connect, "api-3:80"))
+expect: {may_idle: [clients.1]}  # Both of its connections are meant to fail.
 end_when: [clients]
 END
 run 0
@@ -125,6 +126,7 @@ nodes:
   groups:
     - {count: 1, restart_on: failure, command: 'echo once'}
     - {count: 1, restart_limit: 2, command: 'echo thrice'}
+expect: {may_idle: [nodes.groups.0.command, nodes.groups.1.command]}
 END
 run 0
 printed_times 1 once

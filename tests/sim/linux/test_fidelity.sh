@@ -14,11 +14,14 @@ families=$(basename -a -s .c "$@")
 # the keys of number $client, which runs $family.
 scenario() {
     printf '%s\n' 'duration: 120 s' 'nodes: {count: 1, command: sleep 999}' clients:
-    client=1
+    client=1 idle=
     for family in $families; do
         client=$((client + 1))
         echo "  - {$($1)}"
+        [ "$family" != tcp_sockets ] || idle=clients.$((client - 2))
     done
+    # tcp_sockets also tries a connection that no other host answers.
+    [ -z "$idle" ] || echo "expect: {may_idle: [$idle]}"
 } >s.yaml
 
 # options: runs the scenario, and writes each program's lines to FAMILY.simulated.

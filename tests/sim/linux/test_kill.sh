@@ -29,13 +29,14 @@ faults:
     - {at: 6 s, kind: kill, nodes: n1, for: 2 s}
     - {at: 7 s, kind: crash, nodes: n1, for: 0.1 s}
 YAML
-run 0
+# The crash hits a node that the last kill keeps down.
+run 0 --set 'expect.may_idle=[faults.timed.6]'
 [ "$(sed -n 's/.*| x/x/p' run/output.txt | tr '\n' ,)" = \
     'x 0 0,xx 1 1,xxx 2 2,xxxx 3 3,xxxxx 5 4,x 0 0,' ] || fail "$(cat run/output.txt)"
 expect 0 "$seedbed" verify s.yaml
 # The half line of a killed node gives it no role.
-run 0 --set nodes.log.leader=leads --set 'faults.timed=[{at: 0.5 s, kind: kill, nodes: n1}]'
-cat stdout stderr | grep -q 'no line matches log.leader' || fail "a killed node leads"
+run 2 --set nodes.log.leader=leads --set 'faults.timed=[{at: 0.5 s, kind: kill, nodes: n1}]'
+grep -q 'no line matches nodes.log.leader' stdout || fail "a killed node leads"
 
 # command, faults, options
 meets() {

@@ -12,7 +12,8 @@ cd "$folder"
 
 expect 0 "$seedbed" run "$here/two_hosts.yaml" --out run --trace text
 grep -q 'all checks passed' run/output.txt || fail "$(cat run/output.txt)"
-expect 0 "$seedbed" run "$here/rough.yaml" --no-out
+# With this seed, the fault block comes after the last byte.
+expect 0 "$seedbed" run "$here/rough.yaml" --no-out --set 'expect.may_idle=[faults.timed.3]'
 says '1 client finished'
 
 expect 0 /usr/bin/python3 "$here/outside.py" "$seedbed"

@@ -21,7 +21,9 @@ grep -qFf digest run/run.json || fail "another digest with two workers"
 for seed in $(seq 2 "$(sample_or_all 1 20)"); do
     lossy "$seed"
 done
+# Each seed draws the times of its faults, so any of them may miss the traffic.
 for seed in $(seq 2 "$(sample_or_all 3 60)"); do
-    expect 0 "$seedbed" run "$here/rough.yaml" --seed "$seed" --no-out
+    expect 0 "$seedbed" run "$here/rough.yaml" --seed "$seed" --no-out \
+        --set 'expect.may_idle=[faults.timed]'
     says '1 client finished'
 done

@@ -5,7 +5,9 @@ set -eu
 . "${srcdir:-.}/tests/sim/linux/shared_volumes.sh"
 
 churn 1
-part 0 race --set 'faults.timed=[{at: 0 s, kind: partition, nodes: n1}]'
+# A partition does not affect a volume.
+part 0 race --set 'faults.timed=[{at: 0 s, kind: partition, nodes: n1}]' \
+    --set 'expect.may_idle=[faults.timed.0]'
 printed_times 3 'won 120 True 120 120$'
 part 0 ring --set 'network.floor=5 ms'
 printed_times 3 'in order'

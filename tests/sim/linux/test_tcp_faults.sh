@@ -44,6 +44,7 @@ clients:
       python3 -S -c 'import socket
       print(socket.create_connection(("10.0.0.1", 80)).recv(9))' 2>&1 | tail -1
 faults: {timed: [{at: 1700 ms, kind: crash, nodes: n1, for: 100 ms}]}
+expect: {may_idle: [clients.0]}  # Its only connection is meant to break.
 END
 expect 0 "$seedbed" run twice.yaml --out run
 grep -q ConnectionResetError run/output.txt || fail "two handshakes have become one: $(cat run/output.txt)"

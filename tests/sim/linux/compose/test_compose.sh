@@ -302,7 +302,7 @@ END
 }
 # A closed port answers at once, unless its service is cut off.
 knock='sleep 0.02; timeout 0.1 bash -c "</dev/tcp/n1/1"; [ $$? != 124 ]'
-sweep 0 'sleep 99' "$knock" --tests e2e --set faults.random=null
+sweep 0 'sleep 99' "$knock" --tests e2e --set faults.random=null --set 'expect.may_idle=[clients.0]'
 sweep 1 'sleep 99' "$knock" --tests e2e --set 'faults.timed=[{at: 0 s, kind: partition, nodes: s-n1}]' --set clients.e2e.tests.tolerate=none
 sweep 1 'sleep 99' "$knock" --tests e2e --seeds 1..12 --set clients.e2e.tests.tolerate=none
 sweep 1 'sleep 99' 'sleep 1; [ $$(date +%S) -lt 19 ]' --tests e2e --seeds 1..1 --set compose.after_faults=9s
@@ -322,5 +322,6 @@ says 'the run ended before faults could begin, so many seeds'
 sweep 2 'sleep 99' 'sleep 15' --tests e2e --set faults.random=null
 says 'nothing happened once all services were ready'
 sweep 2 'sleep 99' 'sleep 15' --tests e2e --seeds 1..12 --set 'faults.random=[{kind: kill, every: 10 s, for: 1 s}]'
-says '12 passed'
+says '10 passed, 0 violated, 2 unknown'
+says 'no random fault came'
 says 'no fault met a test'

@@ -164,7 +164,8 @@ touch -d yesterday a.o && touch a.c b.o
     expect 254 "$seedbed" sweep $calm --seeds 1..1 --resume --out parts/1 -- test ../a.c -nt ../a.o
     rm -r parts j.xml
 )
-expect 0 "$seedbed" run --set 'faults.timed=[{at: 0 s, kind: stop, nodes: api, for: 1 s}]' --run web -- A=1 printenv A
+expect 0 "$seedbed" run --set 'faults.timed=[{at: 0 s, kind: stop, nodes: api, for: 1 s}]' \
+    --set 'expect.may_idle=[faults.timed.0]' --run web -- A=1 printenv A
 grep -q 'amount: "10 s"' out/compose/1/plan.yaml || fail "not Docker's grace period"
 
 expect 0 "$seedbed" run $calm -p ci --run api -- sh -c \

@@ -25,7 +25,8 @@ got=$(timeout 0.5 bash -c "exec 3<>/dev/$1 && echo >&3 && head -n 1 <&3" 2>&1)
 END
 chmod +x app/*
 
-# The keys of the tests, and the timed faults. Standard input has the services.
+# The keys of the tests, the timed faults, and the parts that may idle. Standard
+# input has the services.
 run() {
     cat >compose.yaml <<END
 name: shop
@@ -36,7 +37,8 @@ services:
 $(cat)
 END
     rm -rf run
-    expect 0 "$seedbed" run compose.yaml --tests tests --out run --set "faults.timed=[$2]"
+    expect 0 "$seedbed" run compose.yaml --tests tests --out run --set "faults.timed=[$2]" \
+        ${3:+--set "expect.may_idle=[$3]"}
     printed complete
 }
 printed() { grep -q "$1\$" run/output.txt || fail "no '$1' in $(cat run/output.txt)"; }
@@ -70,7 +72,8 @@ for way in tcp udp; do
 done
 gives tcp/localhost/83 refused
 END
-run '<<: *here, network_mode: "service:Web.App"' '{at: 0 s, kind: partition, nodes: web-app, for: 9 s}' <shared.yaml
+run '<<: *here, network_mode: "service:Web.App"' '{at: 0 s, kind: partition, nodes: web-app, for: 9 s}' \
+    faults.timed.0 <shared.yaml
 cat >app/tests <<'END'
 gives tcp/web.app/80 web; gives tcp/web.app/81 side; gives tcp/web.app/82 refused
 gives tcp/localhost/8081 side; gives udp/web.app/80 web

@@ -99,7 +99,7 @@ run 0 ''
 
 project 'network_mode: none' <services.yaml
 echo "gives tcp/web/80 'not known'; gives tcp/10.0.0.1/80 'No route'" >app/tests
-run 0 ''
+run 0 '' --set 'expect.may_idle=[clients.0]'
 
 for keys in 'ports: ["1-3:1-2"]' 'ports: ["70000:1"]' 'ports: ["x:1:1"]' \
     'extra_hosts: [a]' 'extra_hosts: {a: "1.2.3.4\nb"}'; do
@@ -185,7 +185,7 @@ says '3.00. s .* its command ended'
 tests 300 'gives tcp/proxy/80 web'
 run 0 "$idle"
 says 'proxy:80 .*fault 1: drop-idle'
-run 0 '{at: 1 s, kind: drop-idle, nodes: web, amount: 5 s, for: 2 s}'
+run 0 '{at: 1 s, kind: drop-idle, nodes: web, amount: 5 s, for: 2 s}' --set 'expect.may_idle=[faults.timed.0]'
 says '2 passed'
 
 # The sizes of the reads for one write of 14,000 bytes.

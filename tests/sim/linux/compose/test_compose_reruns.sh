@@ -93,6 +93,8 @@ expect 1 env HOW=stale "$seedbed" run exec.yaml --no-out \
 says 'worker stays broken'
 
 # Such seeds are no passes, but a fixture may cause them, so the sweep passes.
-expect 0 env HOW=inside "$seedbed" sweep compose.yaml --without worker --seeds 1..30 --out night/sweep
+# Here the fault breaks the first connection, so the tests are never served.
+expect 0 env HOW=inside "$seedbed" sweep compose.yaml --without worker --seeds 1..30 --out night/sweep \
+    --set 'expect.may_idle=[clients]'
 says '^PASS .* [1-9][0-9]* unknown'
 says 'recovery is not proven: the tests keep failing'

@@ -48,6 +48,7 @@ nodes: {{count: 1, command: sleep 9}}
 clients:
   - command: python3 -S outside.py
     share: {{outside.py: "{os.path.abspath(__file__)}", shared: "{folder}"}}
+expect: {{may_idle: [clients.0]}}
 """)
     subprocess.run([seedbed, "run", "outside.yaml", "--out", "run"], check=True)
     assert select.select(servers, [], [], 0)[0] == [], "a real socket was reached"

@@ -159,7 +159,8 @@ sweep() {
 }
 # A runner that names only failures: the test has held in the other runs.
 echo 'at(3); ask("GET /old")' >tests
-sweep 0 --seeds 1..1 --vary faults.timed.0.at=2s,9s --set clients.0.variables.STYLE=dots
+sweep 0 --seeds 1..1 --vary faults.timed.0.at=2s,9s --set clients.0.variables.STYLE=dots \
+    --set 'expect.may_idle=[faults.timed.0]' # The run ends before 9 s.
 says '^ +1 +0 +1  test: t.py::t2$'
 # Faults have to meet the tests.
 echo 'at(5); ask("GET /old")' >tests
