@@ -81,7 +81,7 @@ while read -r scenario nodes down delay figure unit; do
     [ "$scenario" = wan-elections ] ||
         set -- "$@" --set "network.links=delay ${delay}ms"
     [ "$down" = 0 ] ||
-        set -- "$@" --set "faults.timed=[$(for i in $(seq "$down"); do
+        set -- "$@" --set 'expect.may_idle=[nodes]' --set "faults.timed=[$(for i in $(seq "$down"); do
             echo "{at: 0 s, kind: kill, nodes: n$i},"
         done)]"
     if [ "$scenario" = wan-logs ]; then

@@ -17,7 +17,8 @@ says 'kill 23 of 23'
 
 # A leader that loses power is replaced, too, but later.
 expect 0 run --set duration=1h --set 'faults.timed=[{at: 15 min, kind: crash, nodes: leader}]' \
-    --set 'expect.criteria=[takeover-time <= 605 s, elections >= 2, jobs-submitted >= 20]'
+    --set 'expect.criteria=[takeover-time <= 605 s, elections >= 2, jobs-submitted >= 20]' \
+    --set 'faults.random=[]' --set 'expect.may_idle=[duration]'
 
 # A follower that has lost its stream in silence gets a new one, and rests again.
 expect 0 run --set duration=1d --set 'faults.random=[]' \

@@ -78,10 +78,11 @@ printf '%s\n' 46000,100,100,1 46001,100,100,1 46010,10,10,120 >>short.csv
 for policy in fcfs easy; do
     sed '1d; y/,/ /' short.csv | plain $policy 128 >expected
     for nodes in 1 16; do
+        set --
+        [ $nodes = 1 ] || set -- --set nodes.config.role-n5-n19=worker --set nodes.config.cpus-n5-n19=8
         expect 0 "$seedbed" run "$scenarios/jobs-trace.yaml" --out run --set 'faults={}' \
             --set clients.0.input_file=short.csv --set duration=13h --set nodes.config.policy=$policy \
-            --set nodes.count=$((3 + nodes)) --set nodes.config.role-n5-n19=worker \
-            --set nodes.config.cpus-n4=$((128 / nodes)) --set nodes.config.cpus-n5-n19=8 \
+            --set nodes.count=$((3 + nodes)) --set nodes.config.cpus-n4=$((128 / nodes)) "$@" \
             --set 'expect.criteria=[tasks-completed >= 50]'
         sed 1d run/jobs.csv | cut -d, -f11 | paste expected - >both
         awk '$6 < $5 - 1 || $6 > $5 + 1 { exit 1 }' both || fail "$policy on $nodes nodes: $(cat both)"
