@@ -11,7 +11,7 @@ made=$build/completions
 # tables FILE...: prints the options in the tables of the FILEs.
 tables() {
     (cd "$srcdir" && cat "$@") | sed -nE \
-        -e "s/.*\{\"([a-z-]+)\", (0|'.'), (0|leaves|FOR_[A-Z]+),.*/\1/p" \
+        -e "s/.*\{\"([a-z-]+)\", (0|'.'), (0|leaves|FOR_[A-Z]+|G_OPTION_FLAG_REVERSE),.*/\1/p" \
         -e 's/^ *COMMAND_JSON\(.*/json/p; s/^ *COMMAND_QUIET\(.*/quiet/p' \
         -e 's/^ *POSTAL_[A-Z]+\("([a-z-]+)".*/\1/p'
 }
