@@ -354,6 +354,8 @@ checks_lack(Checks *checks, EvidenceNeed need, const char *key,
 
     /* Each seed of a swarm leaves out other parts. */
     if (checks->scenario != NULL && checks->scenario->swarm_asked &&
+        (need != EVIDENCE_MOST || g_str_has_prefix(key, "faults.") ||
+         g_str_has_prefix(key, "clients.")) &&
         strchr(key, '.') != NULL) {
         need = EVIDENCE_SWARM;
     }

@@ -163,7 +163,7 @@ const char *checks_idle(const Checks *checks);
 const char *checks_unknown(const Checks *checks);
 /* Returns the first 31 different ones, and then NULL. Borrowed. */
 const char *const *checks_doubts(const Checks *checks);
-/* Returns what checks_lack() was told. Borrowed. */
+/* Returns the lacks from checks_lack(). Borrowed. */
 const Evidence *checks_evidence(const Checks *checks);
 /* Returns the nodes after the last record. Borrowed. */
 const ClusterView *checks_cluster(const Checks *checks);

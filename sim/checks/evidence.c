@@ -32,7 +32,12 @@ evidence_add(Evidence *evidence, EvidenceNeed need, const char *key,
     memcpy(lack.why, why, (size_t)(end - why));
     for (unsigned i = 0; i < evidence->count; i++) {
         if (strcmp(all[i].key, lack.key) == 0) {
-            return;
+            if (all[i].need <= need) {
+                return;
+            }
+            memmove(all + i, all + i + 1,
+                    (--evidence->count - i) * sizeof lack);
+            break;
         }
         at += all[i].need <= need;
     }

@@ -8,9 +8,9 @@
 
 /* How many seeds must have a piece of evidence. */
 typedef enum EvidenceNeed {
-    EVIDENCE_MOST,   /* a single run, and at least half the runs of a sweep */
-    EVIDENCE_ONCE,   /* a single run, and one run of a sweep */
-    /* Seeds draw these, so only a sweep of evidence_runs() has to have them. */
+    EVIDENCE_MOST, /* a single run, and at least half the runs of a sweep */
+    EVIDENCE_ONCE, /* a single run, and one run of a sweep */
+    /* Seeds draw these, so only one run of a large sweep needs them. */
     EVIDENCE_CHANCE,
     EVIDENCE_SWARM,
 } EvidenceNeed;
@@ -27,18 +27,20 @@ typedef struct EvidenceLack {
 typedef struct Evidence {
     EvidenceLack lacks[EVIDENCE_LACKS_MAX];
     unsigned count;
+    bool complete; /* the whole run was examined, and no lack dropped out */
 } Evidence;
 
 /* Returns true if expect.may_idle names @key, or a key above it. */
 bool evidence_is_waived(const Expect *expect, const char *key);
-/* Returns from how many runs on it is no bad luck if all have the lack. */
+/* Returns the least number of seeds that must all have such a lack. */
 static inline unsigned
 evidence_runs(EvidenceNeed need)
 {
     return need == EVIDENCE_SWARM ? 200 : need == EVIDENCE_CHANCE ? 10 : 1;
 }
 
-/* Adds a lack. If the list is full, the last one drops out. */
+/* Adds a lack, or replaces a weaker one with its key. If the list is full, the
+ * last one drops out. */
 void evidence_add(Evidence *evidence, EvidenceNeed need, const char *key,
                   const char *why);
 /* Returns the sentence for a verdict, which tells how to waive @key. The caller

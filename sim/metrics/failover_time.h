@@ -39,14 +39,14 @@ typedef struct FailoverTime {
     unsigned operations;   /* the open ones */
     SimTime quiet_since;   /* when the last one ended */
     bool failed;           /* the last one that ended was not served */
-    SimTime waiting_since; /* since then, clients wait without a success */
+    SimTime waiting_since; /* when the wait for a success began */
     SimTime idle;          /* in the failover that is being measured */
     SimTime idle_to;       /* `idle` covers the time up to this one */
     SimTime unasked; /* its longest takeover by a leader that nobody asked */
     NodeId leader;   /* the node that was elected last */
     SimTime elected_at;
     bool served;          /* an operation has succeeded since the last loss */
-    SimTime served_began; /* when the last such one began */
+    SimTime served_began; /* when the last served operation began */
     NodeId lost;          /* the leader whose loss is being measured, or 0 */
     SimTime lost_at;
     SimTime takeover_from;

@@ -234,8 +234,8 @@ close_series(Steady *steady, unsigned index)
     static const unsigned ppms[STEADY_QUANTILES] = {500000, 990000, 1000000};
     Series *series = &steady->series[index];
     Histogram *low = histogram_of(steady, index);
-    g_autofree Histogram *copy =
-        NULL; /* of `low`, before it gets other times */
+    /* Keeps `low` as it was before it gets other times. */
+    g_autofree Histogram *copy = NULL;
     uint64_t ended = 0, unserved = 0;
     SimTime slowest = low->max;
     bool with_start = steady->startup->up > steady->startup->end;

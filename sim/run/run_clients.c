@@ -15,7 +15,7 @@ typedef struct Group {
     bool started, served;
     uint64_t asked, failed; /* operations; the others got no answer */
     bool waited;            /* for a connection, a name or a datagram */
-    bool connected, answered;
+    bool connected, sent, answered;
     bool began[CLIENT_OPERATION_MAX + 1];    /* by operation */
     bool modelled[CLIENT_OPERATION_MAX + 1]; /* it has asked for a model */
 } Group;
@@ -36,6 +36,12 @@ run_clients_new(const Scenario *scenario)
     clients->scenario = scenario;
     clients->model = client_program_model(scenario);
     return clients;
+}
+
+static bool
+is_scripted(const ClientGroup *group)
+{
+    return group->script.text != NULL || group->command.text != NULL;
 }
 
 /* Returns true if @probe tells of a wait that leaves no trace in the network. */
@@ -63,6 +69,8 @@ observe_network(Group *own, const Record *record)
     for (unsigned i = 0; i < record->fx->count; i++) {
         const Effect *effect = &record->fx->items[i];
 
+        own->sent |=
+            effect->kind == EFFECT_SEND && effects_parts_size(effect) > 0;
         own->waited |= effect->kind == EFFECT_OPEN ||
                        (effect->kind == EFFECT_PROBE && waits_in_vain(effect));
     }
@@ -82,7 +90,9 @@ run_clients_observe(RunClients *clients, const Record *record)
         observe_network(own, record);
     }
     if (record->operation_count > 0 ||
-        (record->input != NULL && record->input->kind == INPUT_MESSAGE) ||
+        (record->input != NULL &&
+         (record->input->kind == INPUT_MESSAGE ||
+          (record->input->kind == INPUT_LINK && is_scripted(group)))) ||
         (record->fact_count > 0 && record->facts->kind == FACT_SEND &&
          record->input != NULL && record->input->kind != INPUT_LINK)) {
         clients->last_work = event_at(record->event);
@@ -236,7 +246,7 @@ static const char *
 why_unserved(const ClientGroup *group, const Group *own, SimTime end,
              bool impatient)
 {
-    bool scripted = group->script.text != NULL || group->command.text != NULL;
+    bool scripted = is_scripted(group);
 
     if (own->asked > 0) {
         return own->served ? NULL
@@ -250,7 +260,8 @@ why_unserved(const ClientGroup *group, const Group *own, SimTime end,
                    ? "it tries another node before an answer can arrive; set "
                      "its config.retry to several round trips, and its "
                      "`timeout` to twice that"
-                   : "no operation got an answer; raise its `timeout`, and "
+                   : "no operation got an answer; raise its `timeout`, start "
+                     "it earlier, or "
                      "check that its `program` fits nodes.program";
     }
     return group->start >= end ? "the run ends before its `start`; lower that, "
@@ -258,7 +269,8 @@ why_unserved(const ClientGroup *group, const Group *own, SimTime end,
            : !own->started     ? "it never began; check its `start` and `after`"
            : !scripted && group->stop <= group->start
                ? "its `stop` is not after its `start`"
-           : own->answered || !own->waited ? NULL
+           : own->answered || !own->waited || (own->connected && !own->sent)
+               ? NULL
            : own->connected
                ? "no host answered its requests; check their protocol and "
                  "time-outs"

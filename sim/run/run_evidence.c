@@ -193,14 +193,18 @@ judge_timed(const RunObserver *observer, const char *key, const WorldLine *line,
             line->leader == 0 && (names_leader(scenario, fault->nodes) ||
                                   names_leader(scenario, fault->peers));
 
-        checks_lack(checks, EVIDENCE_MOST, key, "%s hit no node: %s", name,
-                    impossible
-                        ?: leaderless
-                           ? "no node was the leader then; choose a later `at`"
-                       : fault_kind_is(fault->kind, FAULT_DESTROYS)
-                           ? "there was no such data to damage; check `file` "
-                             "and `at`"
-                           : "check `nodes`, `to` and `at`");
+        checks_lack(
+            checks, EVIDENCE_MOST, key, "%s hit no node: %s", name,
+            impossible
+                ?: leaderless
+                   ? ((checks_cluster(checks)->stated &
+                       STATEMENT_BIT(STATEMENT_ROLE)) == 0
+                          ? "no node states that it leads; name another node"
+                          : "no node was the leader then; choose a later `at`")
+               : fault_kind_is(fault->kind, FAULT_DESTROYS)
+                   ? "there was no such data to damage; check `file` "
+                     "and `at`"
+                   : "check `nodes`, `to` and `at`");
     } else if (!has_tested(line) ||
                (fault->kind == FAULT_MEMORY && impossible)) {
         /* A random fault may have taken its target away. */
@@ -218,15 +222,24 @@ judge_timed(const RunObserver *observer, const char *key, const WorldLine *line,
     }
 }
 
+/* Returns for how long random faults could begin. */
+static SimTime
+random_span(const RunObserver *observer)
+{
+    SimTime now =
+        world_plan_time(engine_world(observer->engine), observer->now);
+    SimTime stop = MIN(observer->scenario->fault_stop, now);
+
+    return stop - MIN(observer->scenario->fault_start, stop);
+}
+
 /* @mattered has a flag for each kind of fault. */
 static void
 judge_entry(const RunObserver *observer, const FaultRate *rate, unsigned index,
             const bool *mattered)
 {
     const Scenario *scenario = observer->scenario;
-    SimTime stop = MIN(scenario->fault_stop, observer->now);
-    SimTime span = stop - MIN(scenario->fault_start, stop);
-    bool rare = span < rate->mean_between / HOPELESS_RUNS;
+    bool rare = random_span(observer) < rate->mean_between / HOPELESS_RUNS;
     const char *impossible =
         why_impossible(scenario, rate->kind, rate->nodes, rate->peers);
     g_autofree char *key =
@@ -255,6 +268,35 @@ judge_entry(const RunObserver *observer, const FaultRate *rate, unsigned index,
                               "`every`"
                             : "it did not come, or hit nothing that the nodes "
                               "use; check its keys, or take more seeds");
+}
+
+/* No random fault has hit a node, or only one that was too @late. */
+static void
+lack_random(const RunObserver *observer, bool came, bool late)
+{
+    const Scenario *scenario = observer->scenario;
+    SimTime span = random_span(observer);
+    uint64_t thousandths = 0; /* of the faults that a run can expect */
+
+    for (unsigned i = 0; i < scenario->rate_count; i++) {
+        thousandths += span / (scenario->rates[i].mean_between / 1000);
+    }
+    /* From ln 2 on, most seeds have a fault, and the others are only unlucky. A
+     * question may ask how often faults matter. */
+    checks_lack(
+        observer->checks,
+        span > 0 && !late && (thousandths > 693 || scenario->want != NULL)
+            ? EVIDENCE_ONCE
+            : EVIDENCE_MOST,
+        "faults.random", "no random fault %s: %s",
+        late   ? "came before the clients' last request"
+        : came ? "hit a node"
+               : "came",
+        span == 0 ? "faults.start is not before faults.stop and the run's end"
+        : late || thousandths <= 693 ? "lower `every` or faults.start, or let "
+                                       "the clients and the run go on longer"
+                                     : "try other seeds, or check `nodes`, "
+                                       "faults.overlap and faults.budget");
 }
 
 /* Of the faults that one place of a program orders, one has to matter. */
@@ -303,6 +345,12 @@ find_faults(const RunObserver *observer, SimTime watched)
         }
         if (key != NULL) {
             judge_timed(observer, key, &line, watched);
+        } else if (observer->options->plan != NULL &&
+                   plan_point(line.fault) != NULL) {
+            key = g_strdup_printf("faults.plan.%u", line.fault->number);
+            if (!line.reached) {
+                judge_timed(observer, key, &line, watched);
+            }
         } else {
             drawn += line.begun;
             mattered[line.fault->kind] |= has_tested(&line);
@@ -315,23 +363,11 @@ find_faults(const RunObserver *observer, SimTime watched)
         observer->options->evidence.skips_random) {
         return;
     }
-    if (drawn == 0 || (first != SIM_NEVER && first > watched)) {
-        bool shut =
-            scenario->fault_start >= MIN(scenario->fault_stop, observer->now);
-
-        /* A question may ask how often faults matter. */
-        checks_lack(
-            observer->checks,
-            scenario->want && !shut ? EVIDENCE_ONCE : EVIDENCE_MOST,
-            "faults.random", "no random fault came%s: %s",
-            drawn > 0 ? " before the clients' last request" : "",
-            shut ? "faults.start is not before faults.stop and the run's end"
-                 : "lower `every` or faults.start, or let the clients and the "
-                   "run go on longer");
-        return;
+    if (first == SIM_NEVER || first > watched) {
+        lack_random(observer, drawn > 0, first != SIM_NEVER);
     }
     for (unsigned i = 0, index = 0; i < scenario->rate_count; i++) {
-        if (!scenario->swarm_asked) {
+        if (drawn > 0 && !scenario->swarm_asked) {
             judge_entry(observer, &scenario->rates[i], index, mattered);
         }
         index += scenario->rates[i].package == NULL;
@@ -387,15 +423,17 @@ judge_netem(const RunObserver *observer, const char *key,
             : NULL;
 
     if (why != NULL) {
-        checks_lack(observer->checks, EVIDENCE_ONCE, key, "%s has %s", key,
+        checks_lack(observer->checks, EVIDENCE_MOST, key, "%s has %s", key,
                     why);
     }
 }
 
 static void
-find_links(const RunObserver *observer)
+find_links(const RunObserver *observer, const RunResult *result)
 {
     const Scenario *scenario = observer->scenario;
+    bool led = scenario->cluster_count == 1 ||
+               run_metric(result, METRIC(first_leader_ns)) > 0;
     bool regions = false, zones = false;
     char key[32];
 
@@ -404,9 +442,13 @@ find_links(const RunObserver *observer)
         g_snprintf(key, sizeof key, "network.rules.%u", i);
         judge_netem(observer, key, &scenario->rules[i].netem);
         if (!ways_rule_selects(engine_cells(observer->engine)->ways, i)) {
-            checks_lack(observer->checks, EVIDENCE_ONCE, key,
+            checks_lack(observer->checks, EVIDENCE_MOST, key,
                         "%s has no effect, because no direct link leads from "
                         "`from` to `to`",
+                        key);
+        } else if (!led && resolve_needs_leader(&scenario->rules[i])) {
+            checks_lack(observer->checks, EVIDENCE_MOST, key,
+                        "%s depends on the leader, but no node became one",
                         key);
         }
     }
@@ -422,7 +464,7 @@ find_links(const RunObserver *observer)
 
         if (place != NULL) {
             g_snprintf(key, sizeof key, "clients.%u.%s", i, place);
-            checks_lack(observer->checks, EVIDENCE_ONCE, key,
+            checks_lack(observer->checks, EVIDENCE_MOST, key,
                         "%s has no effect, because no node has a %s; set "
                         "nodes.%ss",
                         key, place, place);
@@ -471,7 +513,7 @@ find_nodes(const RunObserver *observer, const RunResult *result)
         }
         if (idle) {
             checks_lack(
-                observer->checks, EVIDENCE_ONCE, "nodes.program",
+                observer->checks, EVIDENCE_MOST, "nodes.program",
                 "--bug %s has no effect: the program %s does not run %s",
                 bugs_row(i)->name, scenario->groups->program,
                 bugs_row(i)->protocol);
@@ -520,7 +562,7 @@ find_checks(const RunObserver *observer, const RunResult *result)
             strcmp(row->check, RUN_EXPECT_PLACE) != 0 &&
             strcmp(row->text, "linearizable") != 0 &&
             !g_str_has_prefix(row->text, RUN_EXPECT_VALID)) {
-            checks_lack(observer->checks, EVIDENCE_ONCE, "expect",
+            checks_lack(observer->checks, EVIDENCE_ONCE, "expect.criteria",
                         "%s: not judged%s%s; change the faults, or sweep seeds",
                         row->text, row->lacks[0] != '\0' ? ", " : "",
                         row->lacks);
@@ -537,6 +579,6 @@ run_evidence_find(const RunObserver *observer, const RunResult *result)
                               engine_cells(observer->engine)->ways);
     find_faults(observer, watched_until(observer, result));
     find_orders(observer);
-    find_links(observer);
+    find_links(observer, result);
     find_checks(observer, result);
 }

@@ -132,6 +132,7 @@ tell_evidence(const RunObserver *observer, RunResult *result)
     }
     run_evidence_find(observer, result);
     *evidence = *checks_evidence(observer->checks);
+    evidence->complete = evidence->count < EVIDENCE_LACKS_MAX;
     while (options->evidence.alone && evidence->count > 0 &&
            evidence->lacks[evidence->count - 1].need >= EVIDENCE_CHANCE) {
         evidence->count--;
@@ -464,7 +465,12 @@ doubt_missed_order(const RunObserver *observer)
                 ? "wait until there is a leader"
                 : "check its keys");
 
-        checks_doubt(observer->checks, why);
+        if (observer->options->evidence.wanted) {
+            checks_lack(observer->checks, EVIDENCE_MOST, "faults.ordered", "%s",
+                        why);
+        } else {
+            checks_doubt(observer->checks, why);
+        }
     }
 }
 

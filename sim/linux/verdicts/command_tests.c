@@ -336,7 +336,8 @@ find_refusals(CommandTests *tests, NodeId id)
         /* A missing key or row is an answer, but a missing page is not. */
         if (one->status != READER_REJECTED &&
             one->status != READER_UNAVAILABLE &&
-            (one->status != READER_MISSING || one->request.size == 0)) {
+            (one->status != READER_MISSING ||
+             !g_str_has_prefix(one->protocol, "http"))) {
             return;
         }
         refused = refused ?: one;

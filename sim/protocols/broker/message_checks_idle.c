@@ -102,7 +102,8 @@ tracker_idle_tell(const Tracker *tracker)
             bool unused = is_unused(tracker, *pattern);
 
             if (group != NULL && !topic_name_is_dead(*pattern) &&
-                (unused || !has_taken(tracker, group))) {
+                ((unused && group->script.text == NULL) ||
+                 !has_taken(tracker, group))) {
                 g_autofree char *key =
                     g_strdup_printf("clients.%td", group - scenario->clients);
 

@@ -32,7 +32,7 @@ lack(Checks *checks, const char *path, const char *line)
     g_autofree char *key =
         g_strdup_printf("%sconfig.%.*s", path, (int)strcspn(line, "="), line);
 
-    checks_lack(checks, EVIDENCE_ONCE, key,
+    checks_lack(checks, EVIDENCE_MOST, key,
                 "%s has no effect, because no script reads it; compare it with "
                 "the names after `config.`",
                 key);

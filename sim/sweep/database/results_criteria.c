@@ -49,12 +49,15 @@ results_add_criteria(Results *results, const ResultsRow *row, GError **error)
             return false;
         }
     }
-    for (unsigned i = 0; i < row->evidence.count; i++) {
-        const EvidenceLack *lack = &row->evidence.lacks[i];
+    for (unsigned i = 0; i < row->evidence.count + !row->evidence.complete;
+         i++) {
+        static const EvidenceLack unexamined = {};
+        const EvidenceLack *lack =
+            i < row->evidence.count ? &row->evidence.lacks[i] : &unexamined;
 
         if (!results_run(results, error,
-                         "INSERT INTO lacks VALUES (%Q, %Q, 1, %u) ON CONFLICT(key)"
-                         "  DO UPDATE SET runs = runs + 1,"
+                         "INSERT INTO lacks VALUES (%Q, %Q, 1, %u)"
+                         "  ON CONFLICT(key) DO UPDATE SET runs = runs + 1,"
                          "  reason = min(reason, excluded.reason),"
                          "  least = max(least, excluded.least)",
                          lack->key, lack->why, evidence_runs(lack->need))) {
@@ -155,8 +158,8 @@ results_lack(Results *results, bool each_variant, char **doubt, GError **error)
 {
     sqlite3_stmt *row = results_prepare(
         results,
-        "SELECT count(*), (SELECT count(*) FROM runs WHERE variant = "
-        "own.variant)"
+        "SELECT count(*),"
+        "  (SELECT count(*) FROM runs WHERE variant = own.variant)"
         "  AS total, (SELECT name FROM variants WHERE variant = own.variant)"
         "  FROM runs AS own WHERE verdict <> 'pass' AND " RESULTS_UNPROVEN
         "  GROUP BY variant HAVING 2 * count(*) > total",
@@ -177,13 +180,16 @@ results_lack(Results *results, bool each_variant, char **doubt, GError **error)
     if (*doubt != NULL || !results_has_table(results, "lacks")) {
         return true;
     }
-    /* Runs with a fault at a collected point need no evidence. */
-    row = results_prepare(results,
-                          "SELECT key, reason FROM lacks WHERE runs >= least AND runs >="
-                          "  (SELECT count(*) FROM runs) -"
-                          "  (SELECT count(*) FROM tries JOIN runs"
-                          "    ON runs.seed = try) ORDER BY key",
-                          error);
+    /* The empty key counts the runs that were not examined whole. */
+    row =
+        results_prepare(results,
+                        "SELECT key, reason FROM lacks WHERE key <> ''"
+                        "  AND runs >="
+                        "  (SELECT count(*) FROM runs) -"
+                        "  (SELECT total(runs) FROM lacks WHERE key = '')"
+                        "  AND least <= (SELECT count(DISTINCT seed) FROM runs)"
+                        "  ORDER BY key",
+                        error);
     if (row != NULL && sqlite3_step(row) == SQLITE_ROW) {
         g_autofree char *text =
             evidence_text(results_column(row, 0), results_column(row, 1));

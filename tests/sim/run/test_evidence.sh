@@ -81,7 +81,7 @@ raft|expect={model: queue}|expect.model|descriptor 3
 script|nodes.config.answers=false|clients.0, expect.script.answered|no host answered it
 script|nodes.config.answer=false|nodes.config.answer|no script reads it
 script|clients.0.config.cut=1ms|faults.ordered|the ordered partition made no difference
-script|clients.0.script=load{users = 1, duration = "1 s", think = "100 ms", mix = {get = function() send(1, {}); sleep("10 ms"); return false end}}|clients.0, clients.0.config.cut|ended in errors
+script|clients.0.script=load{users = 1, duration = "1 s", think = "100 ms", mix = {get = function() send(1, {}); sleep("10 ms"); return false end}}|clients.0.config.cut, clients.0|ended in errors
 broker|clients.1.config.topics=job|clients.1|subscribes to job, where nobody publishes
 broker|clients=[{program: producer, stop: 1 s, config: {topics: jobs}}, {program: consumer, start: 2 s, config: {topics: jobs}}]|clients.1|but got no message
 broker|nodes.config={topic.job.durable: on}|nodes.config.topic.job|nobody publishes to that topic
@@ -121,6 +121,13 @@ for shard in 1 2; do
 done
 expect 2 "$seedbed" merge merged part1 part2
 says 'in every run, the observer waited in vain for the fact answered'
+
+# Runs with a known failure do not hide what all others lack.
+echo '[{message: unlucky, reason: test}]' >known.yaml
+expect 2 "$seedbed" sweep script.yaml --seeds 1..8 -j1 --no-out --known known.yaml --set "$rare" --set nodes.config.answers=false \
+    --set 'clients=[{script: "assert(chance(0.5), [[unlucky]]); send(1, {}); receive()"}]'
+says 'with known failures'
+says 'waited in vain for the fact answered'
 
 requires_commands
 requires busybox
