@@ -188,9 +188,7 @@ on_fault(World *world, unsigned index)
         return;
     }
     active->in_force = true;
-    for (NodeId id = 1; id <= world->shared->host_count; id++) {
-        active->met_process |= active->nodes[id] && world->down[id] == 0;
-    }
+    active->met = world_account_meets(world, active);
     world->counts[fault->kind].applied++;
     world_recovery_on_fault(world, fault);
     world_apply_begin(world, active);

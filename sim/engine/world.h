@@ -22,13 +22,13 @@ typedef struct WorldCount {
 
 /* What has become of a line of the plan. */
 typedef struct WorldLine {
-    const Fault *fault;     /* borrowed */
-    SimTime at;             /* when it was due, in the time of the run */
-    NodeId leader;          /* when its targets were chosen, or 0 */
-    bool begun;             /* that time has come */
-    bool reached;           /* a node has come to its point or function */
-    bool met_process;       /* it was applied to a host that was up */
-    bool applied, mattered; /* as in WorldCount */
+    const Fault *fault; /* borrowed */
+    SimTime at;         /* when it was due, in the time of the run */
+    NodeId leader;      /* when its targets were chosen, or 0 */
+    bool begun;         /* that time has come */
+    bool reached;       /* a node has come to its point or function */
+    bool applied;       /* as in WorldCount */
+    bool tested; /* it mattered, or met a process or connection to disturb */
 } WorldLine;
 
 typedef struct World World;
@@ -48,7 +48,7 @@ const char *world_error(const World *world);
  * NULL. Borrowed. After heal-core, orders are not meant to hit. */
 const Fault *world_missed_order(const World *world);
 /* Fills in @line for line @index of the plan. Returns false if there is none.
- * WorldLine.mattered is up to date only after world_counts(). */
+ * WorldLine.tested is up to date only after world_counts(). */
 bool world_line(const World *world, unsigned index, WorldLine *line);
 /* Returns the plan as text, with the orders of this run in place of those that
  * it had. The caller owns it. Returns NULL if neither has any, no fault

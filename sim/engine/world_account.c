@@ -6,6 +6,7 @@
 #include "nodes/host/programs.h"
 #include "nodes/sometimes.h"
 #include "sim/carriers/mailbox_words.h"
+#include "sim/engine/tcp_private.h"
 #include "sim/engine/world_private.h"
 
 static void observe_memory(World *world, const Record *record);
@@ -348,6 +349,42 @@ world_account_cost(const World *world, const Active *active)
         }
     }
     return cost;
+}
+
+static bool
+has_connection(const World *world, const Cell *cell, const uint8_t *peers)
+{
+    bool found = false;
+
+    for (unsigned i = 0; !found && i < cell->streams->len; i++) {
+        NodeId peer =
+            link_peer(((const StreamEnd *)cell->streams->pdata[i])->link);
+
+        found = peer <= world->shared->host_count && peers[peer];
+    }
+    return found;
+}
+
+/* A process is tested by its end or pause, even if it was idle. A step of the
+ * clock also tests that a program does not read it. No record shows a segment
+ * or an acknowledgement that is only late. */
+bool
+world_account_meets(const World *world, const Active *active)
+{
+    FaultKind kind = active->fault->kind;
+    bool process = fault_kind_is(kind, FAULT_DOWN) || kind == FAULT_PAUSE ||
+                   kind == FAULT_CLOCK_STEP;
+    bool delays = kind == FAULT_LINK || kind == FAULT_CLOG;
+
+    for (NodeId id = 1; id <= world->shared->host_count; id++) {
+        if (active->nodes[id] && world->down[id] == 0 &&
+            (process ||
+             (delays && has_connection(world, world->shared->cells[id],
+                                       active->peers)))) {
+            return true;
+        }
+    }
+    return false;
 }
 
 void

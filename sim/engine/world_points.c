@@ -68,8 +68,7 @@ world_line(const World *world, unsigned index, WorldLine *line)
                         .reached = active->fault->function != NULL
                                        ? active->hit != NULL
                                        : active->reached_by != 0,
-                        .met_process = active->met_process,
                         .applied = active->applied,
-                        .mattered = active->mattered};
+                        .tested = active->mattered || active->met};
     return true;
 }

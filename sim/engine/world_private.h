@@ -17,7 +17,7 @@ typedef struct Active {
     unsigned serial; /* names the line in events, as its index may change */
     bool begun, in_force;
     bool applied, mattered;
-    bool met_process;     /* one of its targets was up when it began */
+    bool met;             /* world_account_meets() when it began */
     bool for_good;        /* in force when a core was healed: it never ends */
     bool blocks;          /* it is a block, and not in the gap of a cycle */
     uint64_t cost_before; /* world_account_cost() when it began */
@@ -306,6 +306,9 @@ void world_core_spare(const World *world, Active *active);
 /* world_account.c */
 uint64_t world_account_cost(const World *world, const Active *active);
 void world_account_settle(World *world, Active *active);
+/* Returns true if @active, which begins now, tests something even if no record
+ * shows a difference. */
+bool world_account_meets(const World *world, const Active *active);
 /* Notes that @active is about to stop node @id, or has kept it from starting
  * until now. */
 void world_account_stop(World *world, Active *active, NodeId id);

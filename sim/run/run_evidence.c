@@ -66,19 +66,6 @@ why_impossible(const Scenario *scenario, FaultKind kind, const char *nodes,
                : NULL;
 }
 
-/* A process is tested by its end or pause, even if it was idle. A step of the
- * clock also tests that a program does not read it. */
-static bool
-has_tested(const WorldLine *line)
-{
-    FaultKind kind = line->fault->kind;
-
-    return line->mattered ||
-           (line->met_process &&
-            (fault_kind_is(kind, FAULT_DOWN) || kind == FAULT_PAUSE ||
-             kind == FAULT_CLOCK_STEP));
-}
-
 static const char *
 why_idle(FaultKind kind)
 {
@@ -205,8 +192,7 @@ judge_timed(const RunObserver *observer, const char *key, const WorldLine *line,
                    ? "there was no such data to damage; check `file` "
                      "and `at`"
                    : "check `nodes`, `to` and `at`");
-    } else if (!has_tested(line) ||
-               (fault->kind == FAULT_MEMORY && impossible)) {
+    } else if (!line->tested || (fault->kind == FAULT_MEMORY && impossible)) {
         /* A random fault may have taken its target away. */
         checks_lack(checks,
                     scenario->rate_count > 0 && !impossible ? EVIDENCE_CHANCE
@@ -308,7 +294,7 @@ find_orders(const RunObserver *observer)
     WorldLine line;
 
     for (unsigned i = 0; world_line(world, i, &line); i++) {
-        if (line.fault->ordered != NULL && has_tested(&line)) {
+        if (line.fault->ordered != NULL && line.tested) {
             g_hash_table_add(mattered, line.fault->ordered);
         }
     }
@@ -353,7 +339,7 @@ find_faults(const RunObserver *observer, SimTime watched)
             }
         } else {
             drawn += line.begun;
-            mattered[line.fault->kind] |= has_tested(&line);
+            mattered[line.fault->kind] |= line.tested;
             first = line.applied ? MIN(first, line.at) : first;
         }
     }

@@ -31,7 +31,7 @@ doubt_unfinished(CommandChecks *self, NodeId id)
     command_last_words_note(self, id);
 }
 
-/* This is no verdict: a pattern may fit only one node or the first start. */
+/* A pattern may fit only one node, or only the first start. */
 static void
 note_unready(CommandChecks *self, NodeId id)
 {
@@ -47,9 +47,7 @@ note_unready(CommandChecks *self, NodeId id)
         checks_now(self->checks) > calm_at + 2 * self->ready_at + SIM_S) {
         g_autofree char *name = command_state_name(self, id);
 
-        checks_lack(self->checks,
-                    host->was_ready ? EVIDENCE_CHANCE : EVIDENCE_ONCE,
-                    "nodes.log.ready",
+        checks_lack(self->checks, EVIDENCE_ONCE, "nodes.log.ready",
                     "%s has not become ready since its last start; compare "
                     "log.ready or `health` with what it does",
                     name);
