@@ -17,7 +17,7 @@ static void observe_fact(World *world, const Fact *fact);
 static void blame_stops(World *world, NodeId node);
 static void blame(World *world, const Fact *fact);
 static void blame_hop(World *world, NodeId from, NodeId to);
-static void blame_links(World *world, const Fact *fact);
+static void blame_links(World *world, const Fact *fact, uint32_t words);
 static uint64_t work_of(const Cell *cell);
 static bool was_missed(const World *world, const Active *active);
 
@@ -180,12 +180,15 @@ observe_fact(World *world, const Fact *fact)
             blame_hop(world, link_peer(fact->link), fact->node);
         }
         if (fact->fate.mattered != 0 && world->link_count > 0) {
-            blame_links(world, fact);
+            blame_links(world, fact, fact->fate.mattered);
         }
         break;
     case FACT_HELD:
-        if (fact->value == 0) {
+        if (fact->value != FACT_HELD_BLOCK) {
             blame(world, fact);
+        }
+        if (fact->value == FACT_HELD_TCP) {
+            blame_links(world, fact, UINT32_MAX);
         }
         break;
     case FACT_DAMAGE:
@@ -275,7 +278,7 @@ blame(World *world, const Fact *fact)
 
 /* Notes the link faults that may have delayed, lost or changed this message. */
 static void
-blame_links(World *world, const Fact *fact)
+blame_links(World *world, const Fact *fact, uint32_t words)
 {
     NodeId peer = link_peer(fact->link);
 
@@ -284,7 +287,7 @@ blame_links(World *world, const Fact *fact)
         NodeId at = peer;
 
         if (!active->in_force || active->mattered ||
-            (active->netem.words & fact->fate.mattered) == 0) {
+            (active->netem.words & words) == 0) {
             continue;
         }
         do {

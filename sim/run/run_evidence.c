@@ -467,7 +467,9 @@ find_nodes(const RunObserver *observer, const RunResult *result)
     for (NodeId id = 1; id <= scenario->node_count; id++) {
         if (cells[id]->input_count == 0 &&
             !scenario_node_group(scenario, id)->optional) {
-            checks_lack(observer->checks, EVIDENCE_MOST, "nodes",
+            g_autofree char *key = g_strdup_printf("nodes.n%u", id);
+
+            checks_lack(observer->checks, EVIDENCE_MOST, key,
                         "node %u never ran; check its key `after`, and the "
                         "faults that keep it down",
                         id);

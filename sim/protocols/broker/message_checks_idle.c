@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Names the topics, their settings and the subscriptions about which a run proves nothing. */
+/* Finds the topics, settings and subscriptions that a run has not tested. */
 #include "nodes/broker/topics/range_tree.h"
 #include "sim/protocols/broker/message_checks_private.h"
 

@@ -160,8 +160,9 @@ results_lack(Results *results, bool each_variant, char **doubt, GError **error)
         results,
         "SELECT count(*),"
         "  (SELECT count(*) FROM runs WHERE variant = own.variant)"
-        "  AS total, (SELECT name FROM variants WHERE variant = own.variant)"
-        "  FROM runs AS own WHERE verdict <> 'pass' AND " RESULTS_UNPROVEN
+        "  AS total, (SELECT name FROM variants WHERE variant = own.variant),"
+        "  min(message) FROM runs AS own WHERE verdict <> 'pass' "
+        "AND " RESULTS_UNPROVEN
         "  GROUP BY variant HAVING 2 * count(*) > total",
         error);
 
@@ -169,10 +170,10 @@ results_lack(Results *results, bool each_variant, char **doubt, GError **error)
     if (row != NULL && each_variant && sqlite3_step(row) == SQLITE_ROW) {
         const char *name = results_column(row, 2);
 
-        *doubt =
-            g_strdup_printf("%s of %s seeds%s%s left a part of the test undone",
-                            results_column(row, 0), results_column(row, 1),
-                            name[0] != '\0' ? " with " : "", name);
+        *doubt = g_strdup_printf(
+            "%s of %s seeds%s%s left a part of the test undone: %s",
+            results_column(row, 0), results_column(row, 1),
+            name[0] != '\0' ? " with " : "", name, results_column(row, 3));
     }
     if (!results_end(results, row, error)) {
         return false;

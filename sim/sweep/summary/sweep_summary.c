@@ -85,6 +85,7 @@ sweep_summary_doubt(const Conditions *conditions,
                     const GArray *properties, bool tests_unmet)
 {
     const char *end = conditions_value(conditions, "end_when");
+    const char *idle = conditions_value(conditions, "expect.may_idle");
     uint64_t configured = 0, drawn = 0, applied = 0, mattered = 0, begun = 0;
 
     for (unsigned i = 0; i < FAULT_KIND_COUNT; i++) {
@@ -95,6 +96,7 @@ sweep_summary_doubt(const Conditions *conditions,
         mattered += faults[i].mattered;
     }
     if (configured + drawn > 0 && mattered == 0 && end != NULL &&
+        strstr(idle ?: "", "faults") == NULL &&
         g_regex_match_simple("(^|[[ ])clients([],]|$)", end, G_REGEX_RAW, 0)) {
         /* Without traffic, no burst is drawn. */
         if (drawn == 0) {

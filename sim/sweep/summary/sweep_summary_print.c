@@ -397,7 +397,10 @@ print_unknowns(FILE *stream, const SweepSummary *summary)
         fprintf(stream,
                 "  unknown: %s\n    %" PRIu64 " %s%s, first seed %" PRIu64
                 "\n    %s\n\n",
-                one->message, one->count, unit, one->count == 1 ? "" : "s",
+                g_str_has_suffix(summary->doubt ?: "", one->message)
+                    ? "as above"
+                    : one->message,
+                one->count, unit, one->count == 1 ? "" : "s",
                 sweep_known_seed(one->first_seed), command);
     }
     if (all->len > GROUPS_SHOWN) {
