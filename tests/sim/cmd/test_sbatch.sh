@@ -110,7 +110,7 @@ no_verdict() {
     [ "$("$build/tests/sim/sweep/check_junit" <s.xml)" = '1 0 1 0' ] &&
         grep -q "$1" s.xml && [ ! -s s.csv ] || fail "$1: old results are left"
 }
-set -- echo-ring --seeds 1..2 --set duration=200ms --junit s.xml --csv s.csv
+set -- echo-ring --seeds 1..2 --set duration=200ms --set faults=null --junit s.xml --csv s.csv
 for into in idle broken; do
     expect 0 "$seedbed" sweep "$@" -o $into
     expect 0 "$seedbed" sbatch -a 1-2 "$@" -o $into --resume
@@ -266,8 +266,8 @@ wrong "sbatch: night: found an earlier sweep, expected --resume to continue it, 
     -a 1-2 echo-ring --out night
 wrong "sbatch: --out bin: found a folder with other files, expected a new one, \
 an empty one or one with a sweep" -a 1-2 echo-ring --out bin
-expect 0 "$seedbed" sweep echo-ring --seeds 1..2 --set 'duration=1 s' -o plain
-wrong "sweep: plain: found a sweep with another --set (duration=1 s), expected \
+expect 0 "$seedbed" sweep echo-ring --seeds 1..2 --set 'duration=2 s' -o plain
+wrong "sweep: plain: found a sweep with another --set (duration=2 s), expected \
 none; use --out DIR for another folder" -a 1-2 echo-ring --out plain --resume
 wrong "sbatch: --no-out: expected a folder, because the merge reads the parts \
 from it" -a 1-2 echo-ring --no-out

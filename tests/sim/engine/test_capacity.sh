@@ -33,13 +33,14 @@ takes 22ms 23ms --set nodes.service_time=20ms
 takes 220ms 260ms --set nodes.service_time=80ms
 takes 73ms 77ms --set 'faults.timed=[{at: 1 ns, kind: slow, nodes: n1, amount: 50 ms}]'
 
-# The client sends 4 MB to each node.
+# The client sends 4 MB to each node, and gets no answer.
 nodes='duration: 100 s
 nodes:
   count: 1
   script: |
     listen(function(s) assert(s:read(4000000)) metric("took_ns", now() - 1e9) end, ":80")
-network: {links: delay 1ms}'
+network: {links: delay 1ms}
+expect: {may_idle: [clients.0]}'
 cat >s.yaml <<END
 $nodes
 clients:

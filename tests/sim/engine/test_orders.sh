@@ -91,12 +91,13 @@ scenario 'faults:' '  budget: quorum' '  timed:' \
 1000 1 {kind: crash, nodes: n2, for: 500 ms}
 2000 2 {kind: disk-wipe, nodes: n1}
 END
-expect 0 "$seedbed" run s.yaml --out budget
+expect 0 "$seedbed" run s.yaml --out budget \
+    --set 'expect.may_idle=[faults.timed.1, faults.timed.2, faults.ordered]'
 has budget/story.txt '1\.00.* fault 1 \(pause\) ends'
 has budget/story.txt 'fault 2: kill of nobody'
 has budget/story.txt 'fault 3: disk-wipe of nobody'
 
-# The core is healed after the orders of a script.
+# The core is healed after the orders of a script. Dead nodes notice no partition.
 cat >script.yaml <<'END'
 duration: 4 s
 nodes: {count: 3, program: raft-kv}
@@ -107,7 +108,7 @@ clients:
       fault{kind = "partition", groups = {{"leader"}, "rest"}}
       fault{kind = "kill", nodes = "all"}
       sleep("1 s")
-expect: {liveness: {within: 1500 ms, core: all}}
+expect: {liveness: {within: 1500 ms, core: all}, may_idle: [faults.ordered]}
 END
 expect 0 "$seedbed" run script.yaml --out script
 has script/story.txt 'fault 1001: partition n. \| n. n.'

@@ -92,9 +92,9 @@ if [ "${TEST_FULL:-}" = 1 ]; then
     check cluster --set duration=14s
     check_summary
 fi
-check jobs-trace --set duration=5min
+check jobs-trace --set duration=5min --set 'expect.may_idle=[faults.random, duration]'
 check_summary
-check swim-crash --set duration=30s
+check swim-crash --set duration=30s --set 'expect.may_idle=[faults.timed.1, faults.timed.2]'
 
 tr ' ' '\n' <listed | cat - shown | criteria_accept
 

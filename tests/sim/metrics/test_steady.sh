@@ -136,7 +136,7 @@ says 'takeover-time at least 1.000 s, failover-time at least 1.000 s$'
 run --set 'clients=[{start: 4 s, think: 14 s, timeout: 5 s}]'
 says 'leader: takeover-time 1\.[0-9]+ s, failover-time at least 3\.[0-9]+ s$'
 
-run --set duration=3s --set 'clients=[{name: a-b}, {name: a_b}, {name: a-open}]'
+run --set duration=3s --set faults=null --set 'clients=[{name: a-b}, {name: a_b}, {name: a-open}]'
 for group in a_b 1 2; do
     [ -n "$(metric steady_latency_p50_clients_${group}_ns)" ] || fail "no group $group"
 done

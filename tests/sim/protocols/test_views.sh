@@ -99,7 +99,8 @@ expect 2 "$seedbed" run "$scenarios/raft-steady.yaml" --no-out --set expect.view
 says 'no node stated a view'
 
 # A member is not away between two blocks.
-views 0 '{at: 500 ms, kind: block, nodes: n3, amount: 1 ms, period: 10 s, for: 19 s}' '' "$@"
+views 0 '{at: 500 ms, kind: block, nodes: n3, amount: 1 ms, period: 10 s, for: 19 s}' \
+    'may_idle: [faults.timed.0]' "$@"
 has false_positives=2
 # A failure that is missed counts, even if another one is detected.
 views 0 "$crash, {at: 12 s, kind: crash, nodes: n2, for: 1 s}" '' "$@"

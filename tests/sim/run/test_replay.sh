@@ -7,8 +7,10 @@ set -eu
 
 cd "$folder"
 disable_tools gnuplot addr2line
+# A run of 12 s ends before the crash.
+early='expect.may_idle=[faults.timed.1]'
 expect 0 "$seedbed" run "$scenarios/raft-partition.yaml" --seed 7 --out run \
-    --trace text --set 'duration=12 s' --quiet
+    --trace text --set 'duration=12 s' --set "$early" --quiet
 
 expect 0 "$seedbed" replay run
 says '^raft-partition, seed 7, inline, 1 worker$'
@@ -58,7 +60,7 @@ says '^  node 3    down since 2\.000 s$'
 for options in '--isolation process' '--workers 2' '--explore-order 5'; do
     # shellcheck disable=SC2086 # two words
     expect 0 "$seedbed" run "$scenarios/raft-partition.yaml" --seed 7 \
-        --out other $options --set 'duration=12 s' --quiet
+        --out other $options --set 'duration=12 s' --set "$early" --quiet
     expect 0 "$seedbed" replay other
     says '^the same: PASS'
 done
@@ -103,7 +105,7 @@ grep -q 'class="onset"' slow/report.html || fail "the page does not show it"
 
 # What heal-core healed is no longer in force.
 expect 0 "$seedbed" run "$scenarios/raft-steady.yaml" --out core --quiet \
-    --set 'duration=3 s' --set 'expect={}' --set "faults.timed=[
+    --set 'duration=3 s' --set 'expect={may_idle: [faults.timed.1]}' --set "faults.timed=[
         {at: 1 s, kind: crash, nodes: [n1, n2]},
         {at: 1100 ms, kind: partition, nodes: n1, to: n3},
         {at: 1200 ms, kind: pause, nodes: n3},
@@ -137,7 +139,7 @@ json same=false difference.after_event=4096 difference.by_event=8192
 
 # A replay that stops at a difference judges no bound of the whole run.
 expect 0 "$seedbed" run "$scenarios/raft-partition.yaml" --seed 7 --out bound \
-    --set 'duration=12 s' --set 'expect={criteria: [messages_sent >= 3000]}'
+    --set 'duration=12 s' --set 'expect={criteria: [messages_sent >= 3000]}' --set "$early"
 sed -i '1s/ [0-9a-f]\{32\}$/ 00000000000000000000000000000000/' bound/digest.ckpt
 expect 1 "$seedbed" replay bound --trace text
 says '^DIFFERENT: this run diverges'

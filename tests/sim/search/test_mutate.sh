@@ -95,12 +95,13 @@ mutate 0 "$@" --set "nodes.program=$build/tests/nodes/echo" --isolation process
 
 # A mutation that never takes effect changes nothing. Others repeat exactly.
 digest() {
-    "$seedbed" run store.yaml --no-out "$@" 2>stderr | grep '^  digest' || fail "no digest"
+    "$seedbed" run store.yaml --no-out "$@" | tee stdout | grep '^  digest' || fail "no digest"
 }
 [ "$(digest)" = "$(digest --set mutation=no-sync:log-N-N@other)" ] || fail "another run"
-grep -q 'no-sync:log-N-N@other never took effect' stderr || fail "no warning"
-expect 0 "$seedbed" sweep store.yaml --repeat 2 --no-out --vary mutation=no-sync:a,no-sync:typo
-grep -q 'no-sync:typo never took effect' stderr || fail "no warning of a sweep"
+says '^UNKNOWN '
+says 'no-sync:log-N-N@other never took effect'
+expect 2 "$seedbed" sweep store.yaml --repeat 2 --no-out --vary mutation=no-sync:a,no-sync:typo
+says 'no-sync:(a|typo) never took effect'
 expect 0 "$seedbed" verify store.yaml --set mutation=early-sync:all@store \
     --set clients.0.config.checks=false
 

@@ -21,9 +21,9 @@ says call-once
 
 # A planted bug in a protocol that does not run tests nothing.
 printf 'duration: 1 s\nnodes: {program: swim}\n' >other.yaml
-expect 0 "$seedbed" run other.yaml --no-out --bug cluster-wall-clock
+expect 2 "$seedbed" run other.yaml --no-out --bug cluster-wall-clock
 says 'cluster-wall-clock has no effect: the program swim does not run cluster'
-expect 0 "$seedbed" sweep other.yaml --no-out --bug cluster-wall-clock \
+expect 2 "$seedbed" sweep other.yaml --no-out --bug cluster-wall-clock \
     --seeds 1..2 --jobs 1 --vary nodes.program=swim,cluster
 says 'no effect: the program swim'
 says_not 'no effect: the program cluster'
@@ -31,7 +31,7 @@ says_not 'no effect: the program cluster'
 # scenario, bug: makes the folder `run` of the first $seed that fails.
 find_bug() {
     seed=1
-    while "$seedbed" run "$1" --seed $seed --bug "$2" --quiet --out run >said 2>&1; do
+    while "$seedbed" run "$1" --seed $seed --bug "$2" --quiet --out run >said 2>&1 || [ $? = 2 ]; do
         seed=$((seed + 1))
         [ $seed -le 300 ] || fail "$2 was not found"
     done

@@ -12,6 +12,7 @@ cat >t.yaml <<'END'
 duration: 1 s
 nodes: {count: 1, script: 'metric("size", #tostring(config.x))', config: {x: 1, y: 1}}
 question: {vary: {nodes.config.x: [-1+2, -5]}, want: lowest size, seeds: 8}
+expect: {may_idle: [nodes.config.y]}
 END
 expect 0 "$seedbed" ask t.yaml --out asked
 has asked/answer.csv "^\"\",\"'-1+2\","

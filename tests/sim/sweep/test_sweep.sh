@@ -32,7 +32,7 @@ done
 
 # Nodes that do not speak Raft cannot reach its facts, and have no leader.
 expect 0 "$seedbed" sweep echo-ring --seeds 1..3 --no-out \
-    --set 'faults.timed.1={at: 1 s, kind: kill, nodes: leader}'
+    --set 'faults.timed.1={at: 1 s, kind: kill, nodes: leader}' --set 'expect.may_idle=[faults.timed.1]'
 says '^  sometimes   1 of 1 facts$'
 says_not 'raft|kv|host-disk-lied'
 says '^              kill <- hit no node$'
@@ -83,14 +83,14 @@ says '^  criteria    [1-9] of [1-9] judged$'
 says '^ +leader within 1 s of crash <- never judged: it did not happen$'
 # Each run leaves a criterion to other seeds, but none of them judges it.
 rare() {
-    expect "$1" "$seedbed" sweep "$scenarios/raft-steady.yaml" --seeds 1..2 \
+    expect 2 "$seedbed" sweep "$scenarios/raft-steady.yaml" --seeds 1..2 \
         --out rare/2026-01-01/sweep --restart --junit rare.xml --set duration=2s \
-        --set 'expect={criteria: [failover-time <= 1 s]}' --set "faults={$2}"
+        --set 'expect={criteria: [failover-time <= 1 s]}' "$@"
+    says '^UNKNOWN .* 2 passed'
+    says 'unknown: no run judged failover-time <= 1 s'
 }
-rare 0 ''
-rare 2 'random: [{kind: crash, every: 1000 s}]'
-says '^UNKNOWN .* 2 passed'
-says 'unknown: no run judged failover-time <= 1 s'
+rare --set 'faults={}'
+rare --set 'faults={random: [{kind: crash, every: 1000 s}]}' --set 'expect.may_idle=[faults.random]'
 expect 0 "$seedbed" trend rare --out trend.html
 expect 0 "$seedbed" report rare/2026-01-01/sweep --out rare.html
 for file in rare.xml rare.html trend.html; do
@@ -100,7 +100,7 @@ done
 printf '%s\n' 'nodes: {count: 3, program: raft-kv}' 'duration: 1 s' \
     'clients: [{count: 1}]' >plain.yaml
 expect 0 "$seedbed" sweep plain.yaml --seeds 1..2 --no-out \
-    --vary network.links.loss=0,100%
+    --vary network.links.loss=0,100% --set 'expect.may_idle=[nodes, clients.0]'
 says '^ +linearizable <- not judged in 2 of 4 runs$'
 
 # --fail-fast
@@ -277,7 +277,7 @@ says '^    new, 20 seeds'
 # No run has passed, so the new failure may hide the old one.
 says '^  not seen    elections: '
 expect 0 "$seedbed" sweep "$chaos" --seeds 1..20 --set "$short" --out replaced \
-    --since replaced
+    --since replaced --set 'expect.may_idle=[faults.random.12]'
 says '^  resolved    criterion: '
 expect 254 "$seedbed" sweep "$scenarios/canary.yaml" --seeds 1..2 --out early \
     --since bad

@@ -13,6 +13,7 @@ faults:
     - {at: "100 ms", kind: pause, nodes: n1, for: "800 ms"}
     - {at: "500 ms", kind: heal-core, nodes: all}
     - {at: "50 s", kind: crash, nodes: n1}
+expect: {may_idle: [faults.timed.2]}
 EOF
 expect 0 "$seedbed" sweep idle.yaml --repeat 3 --jobs 1 --no-out
 says '^ +crash <- did not begin before the run ended$'
@@ -123,22 +124,22 @@ fi
 expect 1 "$seedbed" run advice.yaml --no-out --set nodes.config.key=harmful
 says 'harmful.*expected better or title'
 
-# One warning if clients give up before a round trip of 253 ms has ended.
+# The cause is named if clients give up before a round trip of 253 ms has ended.
 far() {
     verb=$1
     shift
-    expect 0 "$seedbed" "$verb" "$scenarios/raft-failover.yaml" --out "far-$verb" \
+    expect 2 "$seedbed" "$verb" "$scenarios/raft-failover.yaml" --no-out \
         --set 'nodes.regions=[Frankfurt, Sydney]' --set 'duration=10 ms' \
-        --set 'faults={}' --set expect.safety=false "$@"
-    grep 'may never reach the leader' stderr >stdout || :
+        --set 'faults={}' --set 'expect={safety: false, may_idle: [nodes]}' "$@"
 }
-far sweep --seeds 1..2 --vary clients.0.config.retry=1s,250ms,100ms
-says '^seedbed sweep: warning: with clients.0.config.retry=250ms: the clients of group 0 .* 250 ms without an answer, .* 253'
-says_not 100ms
+impatient='tries another node before an answer can arrive'
+far sweep --seeds 1..2 --vary clients.0.config.retry=250ms,100ms
+says "$impatient"
 far run --set 'clients.0.timeout=400 ms'
-says '^seedbed run: warning: the clients of group 0 try another node after 200 ms without an answer'
+says "$impatient"
 far run
-says_not warning
+says 'was never served'
+says_not "$impatient"
 
 expect 254 "$seedbed" plot missing -m events
 complains 'seedbed plot: missing: found no such folder, expected a sweep folder'
