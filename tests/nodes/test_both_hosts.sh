@@ -14,7 +14,7 @@ cat >both.yaml <<END
 duration: 100 s
 nodes: {count: 2, program: $object}
 disk: {size: 4 MiB}
-expect: {may_idle: [nodes]} # n2 never runs, like the live peer
+expect: {may_idle: [nodes.n2]} # it never runs, like the live peer
 END
 
 told() {

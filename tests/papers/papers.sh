@@ -81,9 +81,10 @@ while read -r scenario nodes down delay figure unit; do
     [ "$scenario" = wan-elections ] ||
         set -- "$@" --set "network.links=delay ${delay}ms"
     [ "$down" = 0 ] ||
-        set -- "$@" --set 'expect.may_idle=[nodes]' --set "faults.timed=[$(for i in $(seq "$down"); do
-            echo "{at: 0 s, kind: kill, nodes: n$i},"
-        done)]"
+        set -- "$@" --set "expect.may_idle=[$(seq -s , -f nodes.n%g "$down")]" \
+            --set "faults.timed=[$(for i in $(seq "$down"); do
+                echo "{at: 0 s, kind: kill, nodes: n$i},"
+            done)]"
     if [ "$scenario" = wan-logs ]; then
         said=$(measure_logs "$down")
     else

@@ -78,5 +78,4 @@ clients:
       sleep("1 s")
 expect:
   safety: true
-  may_idle: [clients.0] # nobody publishes to c
   criteria: [finished >= 1]

@@ -57,6 +57,5 @@ faults:
     - {at: 3 s, kind: kill, nodes: "scripts:2"}
 expect:
   safety: true
-  may_idle: [clients.2] # nobody publishes to the topic "other"
   drained_within: 4 s
   criteria: ["jobs_taken >= 50", "load_job_ok >= 200"]
