@@ -86,7 +86,7 @@ node 0 'echo up; sleep 2; exit 3' --set $again --set nodes.log.ready=up
 node 2 'echo up; sleep 1.2; exit 3' --set $again --set nodes.log.ready=up
 node 2 'mkdir first && sleep 0.5; sleep 1.1; exit 3' --set $again \
     --set 'faults.random=[{kind: pause, every: 300 ms, for: 10 ms}]'
-node 0 'mkdir lock && echo up; sleep 9' --set nodes.log.ready=^up \
+node 2 'mkdir lock && echo up; sleep 9' --set nodes.log.ready=^up \
     --set 'faults.timed=[{at: 1 s, kind: kill, nodes: n1, for: 1 s}]'
 says 'node 1 has not become ready since'
 node 0 'printf x >>tries; grep xxx tries && sleep 9' --set $again

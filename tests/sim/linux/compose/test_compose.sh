@@ -322,6 +322,5 @@ says 'the run ended before faults could begin, so many seeds'
 sweep 2 'sleep 99' 'sleep 15' --tests e2e --set faults.random=null
 says 'nothing happened once all services were ready'
 sweep 2 'sleep 99' 'sleep 15' --tests e2e --seeds 1..12 --set 'faults.random=[{kind: kill, every: 10 s, for: 1 s}]'
-says '10 passed, 0 violated, 2 unknown'
-says 'no random fault came'
+says '12 passed'
 says 'no fault met a test'

@@ -160,7 +160,7 @@ project "mkdir lock || sleep 200; exec $serve 80" 'sleep 5'
 fault 0 'kind: kill, for: 1 s'
 says 'time +2[01].\.[0-9]+ s virtual'
 project "exec $serve 80 1" 'sleep 3; </dev/tcp/web/80; sleep 1' 'restart: on-failure'
-fault 0 'kind: pause, for: 1 s' --set 'expect.may_idle=[clients.0]' # It only connects.
+fault 0 'kind: pause, for: 1 s'
 
 # A health check runs again at once, also in a service that has not restarted.
 health='healthcheck: {test: "test ! -e /tmp/ill", interval: 1h, start_period: 2s, start_interval: 1s}'
@@ -174,8 +174,7 @@ says 'time +5\.[0-9]+ s virtual'
 project 'while sleep 1; do timeout 2 bash -c "</dev/tcp/tests/80" || exit 1; done' "timeout 70 $serve 80; true"
 for length in 40 90; do
     expect 0 "$seedbed" run compose.yaml --no-out \
-        --set "faults.timed=[{at: 20 s, kind: partition, nodes: web, for: $length s}]" \
-        --set 'expect.may_idle=[clients.0]' # The tests only accept connections.
+        --set "faults.timed=[{at: 20 s, kind: partition, nodes: web, for: $length s}]"
 done
 
 for set in nodes.groups.wbe.count=2 clients.wbe.count=2 'nodes.groups=[{name: wbe, count: 2}]' \

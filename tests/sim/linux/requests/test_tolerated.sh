@@ -144,14 +144,14 @@ echo 'at(3); retry("GET /old"); os._exit(1)' >tests
 run 1
 says 'client-exit at'
 
-# A pass says first that the fault of its plan has missed its request.
+# A run is unknown if the fault of its plan has missed its request.
 echo 'retry("GET /old")' >tests
 echo '- {at: 100 ms, kind: request-reset, nodes: c3, before: request store GET /old}' >plan.yaml
 run 0 --plan plan.yaml
 says_not 'never struck'
 sed -i s/old/new/ plan.yaml
-run 0 --plan plan.yaml
-says 'never struck, so not tested: a fault at "request store GET /new"'
+run 2 --plan plan.yaml
+says 'faults.plan.* never (struck|began)'
 
 sweep() {
     status=$1 && shift
