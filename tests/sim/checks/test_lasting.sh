@@ -109,7 +109,7 @@ removes() {
     run "$code" --set "clients.2=$operator" --set "faults.random=[$random]" --set faults.stop=2s \
         --set 'faults.timed=[{at: 2 s, kind: kill, nodes: n1}]' --set 'expect.may_idle=[faults.random]' "$@"
 }
-excused='expect.may_idle=[faults.random, expect]'
+excused='expect.may_idle=[faults.random, expect.criteria]'
 removes 2 1h 'remove: 2' '' --set "$excused"
 removes 0 1h 'remove: 2' '{kind: reset, every: 1 h}' --set "$excused"
 says 'not judged, the core has no majority'

@@ -82,11 +82,11 @@ for name in takeover-time failover-time failover_time_mean_ns no-leader.max; do
     says 'not judged, (no leader was lost|no client needed a new leader)'
 done
 unmeasured 0 'failover-time <= 0 s' "$miss" '' faults.timed.0
-unmeasured 0 'takeover-time <= 1 s' 'random: [{kind: crash, every: 1000 s}]' '' 'faults.random, expect'
+unmeasured 0 'takeover-time <= 1 s' 'random: [{kind: crash, every: 1000 s}]' '' 'faults.random, expect.criteria'
 says 'not judged'
 unmeasured 2 'takeover-time <= 1 s' ''
 unmeasured 2 'leader within 1 s of crash' ''
-unmeasured 0 'failover-time <= 1 s, no-leader.max <= 1 s, recovery_ns <= 1 s' '' '' expect
+unmeasured 0 'failover-time <= 1 s, no-leader.max <= 1 s, recovery_ns <= 1 s' '' '' expect.criteria
 says 'not judged, no client began an operation after a fault'
 unmeasured 0 'steady-outage <= 100 ms' ''
 unmeasured 2 'steady-outage <= 100 ms' '' ', stop: 100 ms'

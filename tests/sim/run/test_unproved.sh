@@ -58,7 +58,7 @@ caught_up_within: 1 s|the last fault was too late|faults: {timed: [{at: 2500 ms,
 liveness: {within: 2 s}|the run ended before the time was up|faults: {stop: 2 s, random: [{kind: crash, every: 5 s, for: 1 s, nodes: one}]}
 EOF
 printf 'duration: 3 s\nexpect: {criteria: [leader within 1 s of pause]}\n' >calm.yaml
-expect 0 "$seedbed" run calm.yaml --no-out --set 'expect.may_idle=[faults.random, expect]' \
+expect 0 "$seedbed" run calm.yaml --no-out --set 'expect.may_idle=[faults.random, expect.criteria]' \
     --set 'faults.random=[{kind: pause, every: 1000 s, for: 1 s, nodes: one}]'
 says '-- leader within 1 s of pause: not judged, it did not happen$'
 # At 0 s there is no leader to cut off.

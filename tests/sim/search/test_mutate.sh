@@ -100,8 +100,9 @@ digest() {
 [ "$(digest)" = "$(digest --set mutation=no-sync:log-N-N@other)" ] || fail "another run"
 says '^UNKNOWN '
 says 'no-sync:log-N-N@other never took effect'
-expect 2 "$seedbed" sweep store.yaml --repeat 2 --no-out --vary mutation=no-sync:a,no-sync:typo
-says 'no-sync:(a|typo) never took effect'
+expect 2 "$seedbed" sweep store.yaml --repeat 2 --no-out --set clients.0.config.checks=false \
+    --vary mutation=no-sync:log-N-N@store,no-sync:typo
+says 'no-sync:typo never took effect'
 expect 0 "$seedbed" verify store.yaml --set mutation=early-sync:all@store \
     --set clients.0.config.checks=false
 
