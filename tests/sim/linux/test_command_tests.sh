@@ -256,19 +256,19 @@ sweep() {
         --out vain --junit vain.xml "$@"
 }
 sweep 2 "$awaited"
-says 'unknown: faults.timed.0 .* never began, because the run ended'
+says 'test undone: faults.timed.0 .* never began, because the run ended'
 mkdir -p nights/2026-01-01 && cp -r vain nights/2026-01-01/s
 "$seedbed" trend nights 2>&1 | grep -q 'never began' ||
     fail "trend lacks the reason"
 sweep 2 "$awaited" --set 'faults={random: [{kind: kill, every: 100 h}]}'
-says 'unknown: no random fault came'
+says 'test undone: no random fault came'
 sweep 0 "$awaited" --set faults=null
 sweep 0 --set duration=1s
 echo 'sleep 4' >c.sh
 sweep 2 "$awaited"
 says 'unknown: no fault mattered'
 sweep 2 "$awaited" --set faults.timed.0.nodes=leader
-says 'unknown: faults.timed.0 .* hit no node: no leader is known'
+says 'test undone: faults.timed.0 .* hit no node: no leader is known'
 sweep 0 "$awaited" --set faults.timed.0.kind=kill
 printf 'sleep 2; sh junit.sh good "a\357\277\277=EPIPE"' >c.sh
 sweep 2
