@@ -48,7 +48,8 @@ for nodes in 1 3; do
     for key in 'safety: true' 'drained_within: 2 s'; do
         run 2 --set nodes.count=$nodes --set "expect={$key}" --set "clients=[$producer]"
         says 'no message was consumed'
-        run 2 --set nodes.count=$nodes --set "expect={$key}" --set 'clients=[{program: consumer}]'
+        run 2 --set nodes.count=$nodes --set "expect={$key, may_idle: [clients.0]}" \
+            --set 'clients=[{program: consumer}]'
         says 'no message was confirmed'
     done
 done
@@ -71,6 +72,7 @@ for row in '115ms orders:after the deadline' '0 tiny:no message was confirmed si
     for lasting in 0:false 1:true; do
         run "${lasting%:*}" --set nodes.count=3 --set duration=20s --set 'faults={}' \
             --set "expect.liveness={within: 5 s, lasting: ${lasting#*:}}" --set nodes.config.topic.tiny.max_message_size=1B \
+            --set 'expect.may_idle=[nodes.config.topic.tiny, clients.topics.tiny]' \
             --set "clients=[{program: producer, rate: 1/s, config: {topics: orders ${how#* }}},
                 {program: producer, config: {topics: orders, messages: 50}},
                 {program: consumer, config: {processing: ${how% *}}}]"
@@ -155,7 +157,8 @@ lost '[0-9]+ in all; the topic' "$crash" nodes.config.durable=no clients.0.stop=
 lost '[0-9]+ in all \(' "$crash" clients.0.config.level=received disk.sync=100ms \
     nodes.config.connection_timeout=1s
 lost '[0-9]+ in all' "$slow" 'nodes.config={routing: queue, buffer_size: 8, when_full: drop_oldest}'
-queue 0 "$crash" clients.0.stop=1s nodes.config.durable=no expect.drained_allows_loss=false
+queue 0 "$crash" clients.0.stop=1s nodes.config.durable=no expect.drained_allows_loss=false \
+    'expect.may_idle=[faults.timed.0]'
 # Without the key, only a topic whose durability the scenario has chosen may lose.
 queue 1 "$crash" "$slow" 'nodes.config={routing: queue, topic.other.durable: no}'
 says 'confirmed but lost'
@@ -163,13 +166,17 @@ queue 0 "$crash" "$slow" 'nodes.config={routing: queue, topic.orders.durable: no
 queue 0 "$crash" "$slow" 'nodes.config={routing: queue, "topic.*.durable": no}'
 queue 0 "$crash" "$slow" 'nodes.config={routing: queue, durable: no}'
 
-# A sweep names a refused topic and a misspelled subscription, beside other warnings.
-expect 0 "$seedbed" sweep "$scenarios/broker.yaml" --no-out --jobs 1 --seeds 1..2 \
-    --set 'expect={safety: true}' --set 'nodes.config={topic.orders.max_message_size: 10 B}' \
-    --set clients.2.config.topics=odrers --set 'faults={nemesis: [partition]}'
-says 'all messages of topic orders were refused; client 5 subscribes to odrers'
+# A sweep names a refused topic and a misspelled subscription.
+while IFS='|' read -r slip text; do
+    expect 2 "$seedbed" sweep "$scenarios/broker.yaml" --no-out --jobs 1 --seeds 1..2 \
+        --set 'expect={safety: true}' --set "$slip"
+    says "$text"
+done <<'EOF'
+nodes.config={topic.orders.max_message_size: 10 B}|all messages of topic orders were refused
+clients.2.config.topics=odrers|clients.2 subscribes to odrers
+EOF
 
-queue 2 clients.0.config.level=majority
+queue 2 clients.0.config.level=majority 'expect.may_idle=[clients.topics.orders, clients.1]'
 says 'not judged.*refused: .*that needs a cluster'
 says_not 'probes.h|remove expect'
 queue 2 expect.recovery_within=1s
@@ -177,8 +184,8 @@ says 'use the criterion service-gap'
 queue 0 nodes.config.connection_timeout=1s \
     'faults.timed=[{at: 1 s, kind: crash, nodes: leader, for: 100 ms}]'
 says 'crash 1 of 1'
-queue 0 'faults={nemesis: [partition], stop: 2 s}'
-says 'need several nodes'
+queue 2 'faults={nemesis: [partition], stop: 2 s}'
+says 'faults.nemesis.partition .*there is no other node'
 
 # Reloads while a consumer holds a message, and before a topic's first packet.
 queue 0 clients.0.rate=1/s clients.1.config.processing=300ms clients.1.config.poison=100% \

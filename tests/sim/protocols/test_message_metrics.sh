@@ -93,12 +93,14 @@ grep -qE '^shade,4[6-9].{7},25.{8},' "$run/charts.csv" || fail "the pause is not
 # A crash ends a backlog, unless the topic is durable.
 for pair in no=0 yes=7; do
     ten 0 '' --set $consumer.messages=3 --set "nodes.config.durable='${pair%=*}'" \
-        --set 'faults.timed=[{at: 3 s, kind: crash, nodes: n1, for: 1 s}]'
+        --set 'faults.timed=[{at: 3 s, kind: crash, nodes: n1, for: 1 s}]' \
+        --set 'expect.may_idle=[faults.timed.0]'
     counts "backlog_end=${pair#*=}" "lost=$((7 - ${pair#*=}))" untaken=7
 done
 says_not 'not durable'
 ten 2 'end-to-end.max <= 9 s' --set $consumer.messages=3 \
     --set 'nodes.config={topic.tt.durable: "yes", topic.t.routing: queue}' \
+    --set 'expect.may_idle=[nodes.config.topic.tt]' \
     --set 'faults.timed=[{at: 3 s, kind: crash, nodes: n1, for: 1 s}]'
 says '7 confirmed but never taken \(7 in t\)'
 says 't is not durable, and lost a backlog of 7 '
@@ -107,12 +109,12 @@ says_not 'topic.t match'
 # A durable topic loses only what it has confirmed before its sync.
 for pair in received=10 synced=0; do
     ten 0 '' --set nodes.config.durable=yes --set "$producer.level=${pair%=*}" --set disk.sync=20ms --set nodes.config.connection_timeout=1s \
-        --set 'faults.timed=[{at: 1010 ms, kind: crash, nodes: n1, for: 1 s}]'
+        --set 'faults.timed=[{at: 1010 ms, kind: crash, nodes: n1, for: 1 s}]' --set 'expect.may_idle=[clients.1]'
     counts "lost=${pair#*=}" confirmed=10
 done
 # A fanout topic has no backlog before its first subscriber, or after its last.
 for span in 'start: 5 s' 'stop: 500 ms'; do
-    ten 0 '' --set nodes.config.routing=fanout \
+    ten 0 '' --set nodes.config.routing=fanout --set 'expect.may_idle=[clients.1, faults.timed.0]' \
         --set "clients.1={program: consumer, $span, config: {topics: t}}" \
         --set 'faults.timed=[{at: 3 s, kind: crash, nodes: n1, for: 1 s}]'
     says_not 'lost a backlog'
@@ -162,7 +164,7 @@ ten 0 'end-to-end.mean >= 303 ms, end-to-end.mean <= 363 ms,
 ten 2 'end-to-end.max <= 1 s' --set duration=1.35s
 says 'a group has a backlog at the end'
 counts 'deliveries_milli_per_s=11428' # 4 in 0.35 s
-ten 2 'end-to-end.max <= 1 s' --set $consumer.topics=other
+ten 2 'end-to-end.max <= 1 s' --set $consumer.topics=other --set 'expect.may_idle=[clients.1]'
 expect 1 grep '"broker_end_to_end_.*" :' "$run/run.json"
 
 # The group took four messages after 6, 106, 206 and 306 ms. Six have waited for 350 ms.
@@ -189,7 +191,7 @@ ten 1 'steady-confirm.p50 <= 1 s' --set "$producer={topics: t, max_unconfirmed: 
     --set 'faults.timed=[{at: 2 s, kind: pause, nodes: n1, for: 9 s}]'
 steady 'confirm_max_ns=39.{8}' 'end_to_end_max_ns=39.{8}'
 counts confirms_open=20 'confirm_max_ns=.{7}' 'gap_open_ns=39.{8}'
-ten 2 'service-gap <= 5 s' --set clients.0.start=3s \
+ten 2 'service-gap <= 5 s' --set clients.0.start=3s --set 'expect.may_idle=[clients.0, clients.1]' \
     --set 'faults.timed=[{at: 2 s, kind: pause, nodes: n1, for: 9 s}]'
 
 # The first election takes over a second. It is no latency and no gap, and lowers no rate.
@@ -257,7 +259,7 @@ expect 0 "$seedbed" sweep "$folder/ten.yaml" --seeds 1..2 --jobs 1 --set nodes.c
     --set 'faults.timed=[{at: 3 s, kind: kill, nodes: leader}]'
 says 'no-leader.max .*variant'
 # Only the first eight topics by name have their own metrics, whichever comes first.
-ten 0 '' --set "$producer={topics: j i h g f e d c b a, messages: 10}"
+ten 0 '' --set "$producer={topics: j i h g f e d c b a, messages: 10}" --set 'expect.may_idle=[clients.1]'
 [ "$(sed -n 's/.*confirm_p50_topic_\(.\)_ns.*/\1/p' "$run/run.json" | xargs)" = 'a b c d e f g h' ] ||
     fail "wrong topics: $(grep _topic_ "$run/run.json")"
 

@@ -29,10 +29,12 @@ expect 0 "$seedbed" verify "$scenarios/raft-chaos.yaml" --seed 4 \
     --set buggify=on
 says '^one digest '
 
-# Over some seeds, every site does, and nearly every fact is reached.
+# Over some seeds, every site does, and nearly every fact is reached. Liveness is
+# not judged if a site fires in the core.
 for seed in 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20 21 22 23 24; do
     expect 0 "$seedbed" run "$scenarios/raft-chaos.yaml" --seed $seed --json \
-        --no-out --set buggify=on --set nodes.config.scrub_interval=2s
+        --no-out --set buggify=on --set nodes.config.scrub_interval=2s \
+        --set 'expect.may_idle=[expect.criteria]'
     cat "$folder/stdout" >>"$folder/all"
 done
 for seed in $(seq 24); do

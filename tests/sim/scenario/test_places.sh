@@ -42,13 +42,14 @@ takes 51 "$far" "$(fault 'kind: link, nodes: n1, netem: delay 5ms')"
 
 takes 10 'network.rules=[{from: [n1, n3], to: rest, netem: delay 50ms}]'
 takes 10 'network.rules=[{from: rest, to: [n1, n3], netem: delay 50ms}]'
-takes 10 "$(fault 'kind: link, nodes: [n1, n3], to: rest, netem: delay 50ms')"
+missed='expect.may_idle=[faults.timed.0]'
+takes 10 "$(fault 'kind: link, nodes: [n1, n3], to: rest, netem: delay 50ms')" "$missed"
 takes 50 "$(fault 'kind: link, nodes: rest, to: n3, netem: delay 50ms')"
 
 line='network.topology=multi-hop line'
 for harm in 'kind: crash, nodes: n2' 'kind: partition, nodes: n2, to: n3'; do
     meets 'arrived <= 0' "$line" "$(fault "$harm")"
-    takes 20 "$line" "$(fault "$harm, for: 500 ms")"
+    takes 20 "$line" "$(fault "$harm, for: 500 ms")" "$missed"
     takes 30 'network.topology=multi-hop ring' "$(fault "$harm")"
 done
 takes 20 "$line" "$(fault 'kind: kill, nodes: n2')"

@@ -11,7 +11,7 @@ cd "$folder"
 # options: sweeps runs that have hardly any events.
 sweep_short() {
     exec "$seedbed" sweep "$scenarios/raft-steady.yaml" --quiet --jobs 1 \
-        --set 'duration=1 ms' --set expect={} --seeds 1..300 "$@"
+        --set 'duration=1 ms' --set 'expect={may_idle: [nodes, clients.0]}' --seeds 1..300 "$@"
 }
 
 # sweep folder, SQL: what the database answers.

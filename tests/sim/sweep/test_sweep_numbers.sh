@@ -81,7 +81,7 @@ says 'disk of n1, 50 %'
 # The fault hits in a few of the seeds.
 sweep rare --seeds 1..12 --set clients.0.stop=9s --vary nodes.count=1 \
     --set 'faults={start: 4 s, stop: 6 s, random: [{kind: pause, every: 7 s}]}' \
-    --vary faults.random.0.for=1ms,2s
+    --vary faults.random.0.for=1ms,2s --set 'expect.may_idle=[faults.random]'
 count=$("$build/tests/sim/sweep/ask_sqlite" rare/results.sqlite \
     'SELECT count(*) FROM runs WHERE metric_outages_ns > 0')
 says " $((100 * count / 12))\... % .*=2s$"

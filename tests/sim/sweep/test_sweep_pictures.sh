@@ -21,7 +21,9 @@ nodes: {count: 5, config: {election_timeout: "40..80 ms", heartbeat: "20 ms"}}
 clients: [{count: 1, think: "100 ms", timeout: "3 s", config: {retry: "500 ms"}}]
 faults: {timed: [{at: "1 s", kind: kill, nodes: leader}]}
 END
+# With a delay of 60 ms, no node becomes the leader.
 expect 0 "$seedbed" sweep wan.yaml --seeds 1..3 --out wan --set nodes.count=3 \
+    --set 'expect.may_idle=[nodes, clients.0, faults.timed.0]' \
     --vary 'network.links=delay 1ms,delay 3ms,delay 60ms'
 expect 0 "$seedbed" plot wan -m failover_max_ns -m failover-time \
     -m unrecovered -m latency_p99_ns
@@ -65,12 +67,12 @@ has maps/line-events.svg 'A slow network; seedbed'
 
 # Without clients, only the missing leader shows that a run never worked.
 expect 0 "$seedbed" sweep wan.yaml --seeds 1..1 --out alone --set 'clients=[]' \
-    --vary 'network.links=delay 1ms,delay 60ms'
+    --vary 'network.links=delay 1ms,delay 60ms' --set 'expect.may_idle=[nodes, faults.timed.0]'
 expect 0 "$seedbed" plot alone -m failover_max_ns
 has alone/line-failover_max_ns.csv '"delay 60ms","",1,inf,'
 # Impatient clients get no answer, but the nodes have a leader.
 expect 0 "$seedbed" sweep wan.yaml --seeds 1..1 --out impatient \
-    --set 'network.links=delay 3ms' --vary clients.0.timeout=5ms,1s
+    --set 'network.links=delay 3ms' --vary clients.0.timeout=5ms,1s --set 'expect.may_idle=[clients.0]'
 expect 0 "$seedbed" plot impatient -m failover_max_ns
 has impatient/line-failover_max_ns.csv '^1,5000000,"*5ms"*,"",1,[0-9]'
 
@@ -133,7 +135,7 @@ expect 0 "$seedbed" plot swim -m detection-mean -m false-positives \
     --quantile mean
 has swim/line-detection_mean_ns-mean.svg 'so there is no mean'
 has swim/line-false_positives-mean.csv ',9,0,,,0,'
-has swim/line-false_positives-mean.svg '>Healthy members declared dead<'
+has swim/line-false_positives-mean.svg '>Running members declared dead<'
 if grep -v '<title>' swim/line-false_positives-mean.svg |
     grep -E 'never|Shaded|Arrow'; then
     fail "the caption explains what is not there"
