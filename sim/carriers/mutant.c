@@ -481,6 +481,7 @@ mutant_wrap(Carrier *inner, const Scenario *scenario)
     if (group == NULL || (scenario->mutation == NULL && counts == NULL)) {
         return inner;
     }
+    effect_count = 0; /* runs may share a process */
     self = g_new(Mutant, 1);
     *self = (Mutant){
         .carrier = {.ops = &ops, .node = inner->node},

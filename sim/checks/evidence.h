@@ -27,7 +27,7 @@ typedef struct EvidenceLack {
 typedef struct Evidence {
     EvidenceLack lacks[EVIDENCE_LACKS_MAX];
     unsigned count;
-    bool complete; /* the whole run was examined, and no lack dropped out */
+    bool examined; /* false if the run failed, was cut, or needs no evidence */
 } Evidence;
 
 /* Returns true if expect.may_idle names @key, or a key above it. */

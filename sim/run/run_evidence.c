@@ -487,7 +487,7 @@ find_nodes(const RunObserver *observer, const RunResult *result)
                     "round trip, and duration above that");
     }
     if (scenario->mutation != NULL && mutant_times() == 0) {
-        checks_lack(observer->checks, EVIDENCE_ONCE, "mutation",
+        checks_lack(observer->checks, EVIDENCE_MOST, "mutation",
                     "the mutation %s never took effect; `seedbed mutate` lists "
                     "those that do",
                     scenario->mutation);

@@ -132,7 +132,7 @@ tell_evidence(const RunObserver *observer, RunResult *result)
     }
     run_evidence_find(observer, result);
     *evidence = *checks_evidence(observer->checks);
-    evidence->complete = evidence->count < EVIDENCE_LACKS_MAX;
+    evidence->examined = true;
     while (options->evidence.alone && evidence->count > 0 &&
            evidence->lacks[evidence->count - 1].need >= EVIDENCE_CHANCE) {
         evidence->count--;

@@ -80,7 +80,8 @@ shrink_expect_narrow(Expect *expect, const RunFolder *folder, bool loosely)
     /* The small run ends with the failure, so it may not reach other parts. */
     g_strfreev(expect->may_idle);
     expect->may_idle = g_strsplit(
-        "nodes clients faults network expect duration end_when", " ", -1);
+        "nodes clients faults network expect duration end_when mutation", " ",
+        -1);
     if (expect->liveness_within == 0) {
         /* The core may name nodes that a smaller run does not have. */
         g_free(expect->liveness_core);

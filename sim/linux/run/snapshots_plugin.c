@@ -135,6 +135,7 @@ describe(const RunBody *work, RunSlotRequest *request)
     options->snapshots = NULL;
     options->wants_folder = NULL;
     options->user = NULL;
+    options->example_of = NULL;
     options->no_fork = false;
     options->no_folder = true;
     request->key = key_of(work, *options);

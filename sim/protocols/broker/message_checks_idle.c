@@ -50,6 +50,25 @@ has_taken(const Tracker *tracker, const ClientGroup *group)
     return false;
 }
 
+/* Returns true if a subscriber waits for @topic, and gets nothing at all. */
+static bool
+is_awaited(const Tracker *tracker, const TrackedTopic *topic)
+{
+    for (NodeId id = 1; id < tracker->clients->len; id++) {
+        const TrackedClient *client = tracker_client(tracker, id);
+
+        for (char **pattern = client->link != NULL ? client->link->patterns
+                                                   : NULL;
+             pattern != NULL && *pattern != NULL; pattern++) {
+            if (client->flags->len == 0 &&
+                topic_name_matches(*pattern, topic->name)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 void
 tracker_idle_tell(const Tracker *tracker)
 {
@@ -69,10 +88,12 @@ tracker_idle_tell(const Tracker *tracker)
         /* A seed may give one of several topics no room. */
         if (is_refused(topic)) {
             checks_lack(tracker->checks,
-                        taken ? EVIDENCE_CHANCE : EVIDENCE_MOST, key,
-                        "all messages of topic %s were refused; check the "
+                        taken && !is_awaited(tracker, topic) ? EVIDENCE_CHANCE
+                                                             : EVIDENCE_MOST,
+                        key,
+                        "all messages of topic %s were refused (%s); check the "
                         "producer's `config`, and the topic's limits",
-                        topic->name);
+                        topic->name, tracker->refusal ?: "no reason given");
         }
     }
     if (tracker->settings->len > 0 && g_tree_nnodes(tracker->topics) > 0) {

@@ -49,7 +49,7 @@ results_add_criteria(Results *results, const ResultsRow *row, GError **error)
             return false;
         }
     }
-    for (unsigned i = 0; i < row->evidence.count + !row->evidence.complete;
+    for (unsigned i = 0; i < row->evidence.count + !row->evidence.examined;
          i++) {
         static const EvidenceLack unexamined = {};
         const EvidenceLack *lack =
@@ -181,7 +181,7 @@ results_lack(Results *results, bool each_variant, char **doubt, GError **error)
     if (*doubt != NULL || !results_has_table(results, "lacks")) {
         return true;
     }
-    /* The empty key counts the runs that were not examined whole. */
+    /* The empty key counts the runs that were not examined. */
     row =
         results_prepare(results,
                         "SELECT key, reason FROM lacks WHERE key <> ''"
