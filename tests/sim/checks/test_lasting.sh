@@ -120,7 +120,8 @@ removes 0 1h 'remove: 2' '{kind: reset, every: 1 h}' --set 'nodes={count: 3, pro
     --set 'clients.0={program: producer, start: 3 s, config: {topics: jobs}}' --set expect.safety=true --set "$excused"
 says 'safety: not judged, no message was confirmed'
 # All nodes are founders, and one never starts.
-run 2 --set nodes.config.founders=3 --set 'faults.timed=[{at: 0 s, kind: kill, nodes: n1}]' --set 'expect.liveness.core=[n2, n3]'
+run 2 --set nodes.config.founders=3 --set 'faults.timed=[{at: 0 s, kind: kill, nodes: n1}]' --set 'expect.liveness.core=[n2, n3]' \
+    --set 'expect.may_idle=[nodes, clients.0, clients.1, clients.2]'
 says 'a founder is outside of the core'
 # If the core becomes a quorum again, its messages get their time from then on.
 removes 0 1h 'remove: 2' '{kind: reset, every: 1 h}' --set 'nodes={count: 3, program: broker, config: {durable: yes, check_quorum: off}}' \

@@ -100,7 +100,7 @@ says 'liveness within 2 s <- not judged in [1-9] of 12 runs$'
 # The cluster begins only when all founders run.
 expect 2 "$seedbed" run replace.yaml --no-out \
     --set 'faults.timed=[{at: 1 ms, kind: kill, nodes: n3}]' \
-    --set 'expect={liveness: {within: 2 s, core: [n1, n2, n4]}}'
+    --set 'expect={liveness: {within: 2 s, core: [n1, n2, n4]}, may_idle: [nodes, clients.0, clients.1]}'
 says 'not judged, .*a founder is outside of the core$'
 
 # Only node 1 and the witness have the newest entries.

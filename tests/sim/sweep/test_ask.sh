@@ -167,7 +167,8 @@ scenario 'metric("up_ppb", 1000000000 - 3000000 * x)' 'vary: {nodes.config.x: [2
 ask 0 --set question.seeds=8
 says '^The better x is 1: against 2, it raises up from 99\.4 % to 99\.7 % '
 says_not 'changed nothing'
-ask 0 --set question.seeds=8 --set 'question.vary={nodes.config.z: [1, 2]}'
+ask 0 --set question.seeds=8 --set 'question.vary={nodes.config.z: [1, 2]}' \
+    --set 'expect.may_idle=[nodes.config.z]'
 says '^The z has changed nothing in any run'
 scenario 'metric("wait", 100 * x + math.random(20 * y), {title = "the wait"})' \
     'vary: {today: {nodes.config.x: 2}, new: {}}' 'want: lowest wait'
