@@ -275,7 +275,7 @@ out_text(const char *verb)
                ? "the folder for --trace and --capture, or for two runs that "
                  "differ"
                : "the run folder (default out/<scenario>/<seed>); an earlier "
-                 "one is replaced";
+                 "one is moved aside if it has failures or your files";
 }
 
 /* Adds a --set after those given. */

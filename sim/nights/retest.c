@@ -52,6 +52,7 @@ typedef struct Attempt {
     GPtrArray *missing;   /* signs of work that only the old run had */
     GPtrArray *unreached; /* criteria about points that no run has reached */
     bool halted_before;
+    bool starved;    /* only the old run has served a client */
     uint64_t halted; /* runs in which a node halted without a cause */
     /* The rest is for Linux programs. A set of kinds has a bit for each. */
     uint64_t needed, mattered; /* kinds of faults, in the old run and now */
@@ -275,7 +276,8 @@ try_plan(void *data, GByteArray *reply)
     RetestResult *result = &attempt.result;
     RunOptions run = options_of(job);
 
-    attempt.missing = work_signs_of_run(folder, &attempt.halted_before);
+    attempt.missing =
+        work_signs_of_run(folder, &attempt.halted_before, &attempt.starved);
     for (char **line = job->options->criteria; line != NULL && *line != NULL;
          line++) {
         drop_limited(attempt.missing, *line);
@@ -557,6 +559,7 @@ note_work(const ResultsRow *row, Attempt *attempt)
             g_ptr_array_remove_index(missing, i - 1);
         }
     }
+    attempt->starved &= !row->served;
     attempt->halted += metric_of(row, METRIC(halts)) != NULL &&
                        *metric_of(row, METRIC(halts)) > 0 && !may_halt(row);
 }
@@ -623,6 +626,11 @@ doubt(const RunFolder *folder, Attempt *attempt)
                    attempt->halted, result->runs);
     } else if (attempt->missing->len > 0) {
         tell_missing(attempt->missing->pdata[0], result);
+    } else if (attempt->starved) {
+        g_strlcpy(result->message,
+                  "it passes, but no client was served in any run, unlike in "
+                  "the old one",
+                  sizeof(result->message));
     } else {
         return;
     }

@@ -223,9 +223,16 @@ retest_today_scripts(RetestPlan *plan, const Scenario *stored, GError **error)
     g_autoptr(GStrvBuilder) sets = g_strv_builder_new();
     g_autofree char *here = g_get_current_dir();
     const char *file = json_read_text(source, "file");
-    /* The paths of the old command start in its folder. */
-    bool found =
-        chdir(json_read_text(source, "folder")) == 0 && access(file, F_OK) == 0;
+    const char *then = json_read_text(source, "folder");
+    g_autofree char *own = g_canonicalize_filename(plan->path, NULL);
+    g_autofree char *below_here = g_strconcat(here, "/", NULL);
+    g_autofree char *below_then = g_strconcat(then, "/", NULL);
+    /* The paths of the old command start in its folder, or in a copy of that
+     * which also has the plan. */
+    bool copied = then[0] != '\0' && g_str_has_prefix(own, below_here) &&
+                  !g_str_has_prefix(own, below_then) &&
+                  !g_path_is_absolute(file) && access(file, F_OK) == 0;
+    bool found = copied || (chdir(then) == 0 && access(file, F_OK) == 0);
     Scenario *today =
         found ? scenario_load(file, (const char *const *)given,
                               g_strv_length(given), plan->folder->seed, error)
@@ -236,8 +243,12 @@ retest_today_scripts(RetestPlan *plan, const Scenario *stored, GError **error)
             g_clear_error(error);
         }
     }
-    g_prefix_error(error,
-                   "today's scripts in %s: ", json_read_text(source, "folder"));
+    g_prefix_error(error, "today's scripts in %s: ", copied ? here : then);
+    if (copied) {
+        plan->moved = plan->moved ?: g_strdup(then);
+    } else if (found && !g_str_equal(here, then)) {
+        plan->project = plan->project ?: g_strdup(then);
+    }
     for (char **set = plan->sets; *set != NULL; set++) {
         g_strv_builder_add(sets, *set);
     }
@@ -257,6 +268,7 @@ retest_today_scripts(RetestPlan *plan, const Scenario *stored, GError **error)
     }
     renew_script(plan, sets, "expect.", &stored->expect.observer,
                  today ? &today->expect.observer : NULL);
+    plan->old_script &= error == NULL || *error == NULL;
     (void)!chdir(here);
     g_strfreev(plan->sets);
     plan->sets = g_strv_builder_end(sets);

@@ -48,7 +48,7 @@ work_signs_is_limited(const char *name, const char *criterion)
 /* A metric may count the failure itself. Then the failure names it, or it is 1,
  * because a run ends at its first violation. */
 GPtrArray *
-work_signs_of_run(const RunFolder *folder, bool *halted)
+work_signs_of_run(const RunFolder *folder, bool *halted, bool *served)
 {
     GPtrArray *signs = g_ptr_array_new_with_free_func(g_free);
     g_autoptr(JsonNode) root = json_text_load_in(folder->path, "run.json");
@@ -56,6 +56,7 @@ work_signs_of_run(const RunFolder *folder, bool *halted)
     g_autoptr(GList) names = json_read_names(node);
 
     *halted = false;
+    *served = json_read_number(root, "served") != 0;
     for (const GList *at = names; at != NULL; at = at->next) {
         const char *name = at->data;
         uint64_t value = json_read_count(node, name);

@@ -334,6 +334,11 @@ run_clients_finish(RunClients *clients, RunResult *result)
     const LinearModel *model = clients->model;
     char *names = result->unmodelled;
 
+    for (unsigned i = 0; i < clients->scenario->client_group_count; i++) {
+        const Group *own = &clients->groups[i];
+
+        result->served |= own->asked > 0 ? own->served : own->answered;
+    }
     if (model != NULL && !external_companion_judges(model)) {
         g_strlcpy(result->model, model->name, sizeof(result->model));
     }

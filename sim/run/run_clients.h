@@ -34,7 +34,7 @@ void run_clients_choose_model(RunClients *clients, NodeId id,
 /* Returns true if the model has to know @operation of client @id. */
 bool run_clients_modelled(const RunClients *clients, NodeId id,
                           const RecordOperation *operation);
-/* Sets `model` and `unmodelled` of @result. Frees @clients. */
+/* Sets `served`, `model` and `unmodelled` of @result. Frees @clients. */
 void run_clients_finish(RunClients *clients, RunResult *result);
 
 #endif

@@ -65,6 +65,9 @@ run_json(const RunOptions *options, const RunResult *result)
     if (result->unknown[0] != '\0') {
         MEMBER("unknown", string, result->unknown);
     }
+    if (result->served) {
+        MEMBER("served", boolean, true);
+    }
     if (result->evidence.count > 0) {
         json_builder_set_member_name(json, "lacks");
         json_builder_begin_object(json);

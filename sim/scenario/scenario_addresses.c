@@ -92,7 +92,11 @@ item_wanted(const char *key, const char *text)
         return text[0] != '\0' ? NULL : "a pattern for names of tables";
     }
     if (g_str_has_suffix(key, "may_idle")) {
-        return text[0] != '\0' ? NULL : "a key such as clients.1";
+        return g_regex_match_simple("^((nodes|clients|faults|network|expect)("
+                                    "\\..+)?|duration|end_when|mutation)$",
+                                    text, G_REGEX_RAW, 0)
+                   ? NULL
+                   : "a key such as clients.1 or faults.timed.0";
     }
     if (g_str_has_suffix(key, "ports")) {
         return scenario_networks_parse_ports(text, &(ScenarioPorts){0})

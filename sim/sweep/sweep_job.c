@@ -408,6 +408,7 @@ fill_row(ResultsRow *row, const SweepUnit *unit, const RunResult *result)
     fill_idle(row, result);
     memcpy(row->omitted, result->omitted, sizeof(row->omitted));
     row->evidence = result->evidence;
+    row->served = result->served;
     row->unproven = result->unproven;
     row->rates = result->rates;
     row->reached = result->reached;

@@ -4,9 +4,11 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "nodes/node_inspect.h"
 #include "nodes/member.h"
 #include "sim/companion/trace_words.h"
 #include "sim/scenario/plan.h"
+#include "sim/util/mask.h"
 
 /* Stands for the names of files, which each SYNC makes durable. */
 #define FOLDER "(folder)"
@@ -132,7 +134,9 @@ take_fields(HostStates *states, NodeId id, Slice lines)
     for (char *line = strtok_r(text, "\n", &rest); line != NULL;
          line = strtok_r(NULL, "\n", &rest)) {
         const char *tab = strrchr(line, '\t');
+        g_autofree char *copy = NULL;
         const Value *first;
+        Slice value;
 
         if (tab != NULL) {
             g_string_append_c(g_string_truncate(name, 0), HOST_STATE_FIELD);
@@ -142,7 +146,10 @@ take_fields(HostStates *states, NodeId id, Slice lines)
             if (first != NULL && first->seen == states->step) {
                 g_string_append(name, " (again)");
             }
-            set(states, id, name->str, tab + 1);
+            /* The node may have cut the value in the middle of a secret. */
+            value = mask_piece(slice_text(""), slice_text(tab + 1),
+                               strlen(tab + 1) >= INSPECT_VALUE_MAX, &copy);
+            set(states, id, name->str, (const char *)value.data);
         }
     }
     end_others(states, id, HOST_STATE_FIELD);

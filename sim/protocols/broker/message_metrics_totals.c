@@ -201,17 +201,25 @@ meter_metrics_limits(const void *family, MetricsLimit function, void *data)
 
     for (unsigned i = 0; meter->latencies != NULL && i < 2 * METER_WAYS; i++) {
         bool steady = i >= METER_WAYS;
+        unsigned way = i % METER_WAYS;
         const Histogram *times =
-            &(steady ? meter->waits : meter->latencies)[i % METER_WAYS];
+            &(steady ? meter->waits : meter->latencies)[way];
+        uint64_t refused = meter->counts[METER_REFUSED];
+        /* A message that was not confirmed may lack its deliveries, too. */
+        uint64_t open = meter->open[METER_CONFIRM] +
+                        (way == METER_DELIVERY ? meter->open[way] : 0);
 
         for (unsigned k = 0; k < G_N_ELEMENTS(ppms); k++) {
             g_autofree char *name = g_strdup_printf(
                 "%s_%s_%s_ns", steady ? "steady" : "broker",
-                i % METER_WAYS == METER_CONFIRM ? "confirm" : "end_to_end",
-                words[k]);
-            WaitLimit limit = steady_limit(times, times, ppms[k],
-                                           meter->counts[METER_REFUSED]);
+                way == METER_CONFIRM ? "confirm" : "end_to_end", words[k]);
+            WaitLimit limit =
+                steady_limit(times, &meter->waits[way], ppms[k], refused);
 
+            if (meter->latencies[way].count > 0) {
+                limit.most = histogram_with_endless(&meter->latencies[way],
+                                                    ppms[k], refused + open);
+            }
             limit.served =
                 steady ? STEADY_NONE : limit.served; /* `waits` has open ones */
             function(data, name, limit);

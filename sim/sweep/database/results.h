@@ -99,8 +99,8 @@ typedef struct ResultsRow {
     char idle[RUN_IDLE_SIZE]; /* see RunResult */
     char omitted[RUN_OMITTED_SIZE];
     Evidence evidence;
-    bool unproven; /* see RunResult */
-    Rates rates;   /* of the links */
+    bool served, unproven; /* see RunResult */
+    Rates rates;           /* of the links */
     Reached reached;
     CoverageState states[COVERAGE_STATES_MAX]; /* passed through */
     unsigned state_count;

@@ -44,6 +44,16 @@ for fix in '8 8' '6 6'; do
 done
 expect 1 "$seedbed" replay old
 
+# A copy of the project has its own scripts.
+cp -a project copy
+cp -a old copy/old
+echo 'return 5' >copy/number.lua
+(cd copy && retest 1 old && says 'the current folder was used in place of')
+
+# A node that no longer answers is no fix.
+retest 2 old --set 'nodes.script=return' --set 'clients.0.script=send(1, {}) sleep(0) for _ = 1, 3 do send(1, {}) end receive("500 ms")'
+says 'no client was served'
+
 # The user's choice counts more.
 retest 1 old --set 'nodes.script=error("chosen")'
 says chosen

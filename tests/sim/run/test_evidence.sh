@@ -96,6 +96,8 @@ says 'failover-time <= 1 s: not judged'
 expect 0 "$seedbed" sweep raft.yaml --seeds 1..20 -j1 --no-out --set 'faults.timed=[{at: 1 s, kind: partition, nodes: n1, to: one}]'
 says_not 'hit no node'
 
+expect 254 "$seedbed" run raft.yaml --no-out --set 'expect.may_idle=[client.0]'
+
 # A client without requests only has to run.
 expect 0 "$seedbed" run raft.yaml --no-out --set 'clients=[{script: sleep(0)}]'
 
