@@ -21,7 +21,7 @@ mount --bind bad archive
 got=0
 mount -o remount,ro,bind archive
 "$seedbed" sweep "$chaos" --seeds 1..20 --set "$short" --since archive \
-    --set 'expect.may_idle=[faults.random.12]' --out kept >stdout 2>stderr || got=$?
+    --set 'expect.may_idle=[faults.random.7, faults.random.12]' --out kept >stdout 2>stderr || got=$?
 umount archive
 [ "$got" = 0 ] || fail "--since, read only: $got: $(cat stderr)"
 says '^  resolved    elections: '

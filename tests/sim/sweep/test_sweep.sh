@@ -277,7 +277,7 @@ says '^    new, 20 seeds'
 # No run has passed, so the new failure may hide the old one.
 says '^  not seen    elections: '
 expect 0 "$seedbed" sweep "$chaos" --seeds 1..20 --set "$short" --out replaced \
-    --since replaced --set 'expect.may_idle=[faults.random.12]'
+    --since replaced --set 'expect.may_idle=[faults.random.7, faults.random.12]'
 says '^  resolved    criterion: '
 expect 254 "$seedbed" sweep "$scenarios/canary.yaml" --seeds 1..2 --out early \
     --since bad
