@@ -335,6 +335,7 @@ run_once(const RunOptions *run, SweepReply *reply)
         return;
     }
     row->verdict = (ResultsVerdict)now.verdict;
+    row->served = now.served;
     row->events = now.events;
     row->virtual_ns = now.virtual_ns;
     memcpy(row->faults, now.faults, sizeof(row->faults));

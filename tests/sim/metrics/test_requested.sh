@@ -71,6 +71,16 @@ judged 0 'broker-refused >= 50, served-confirm.p99 <= 1 s'
 judged 1 'confirm.p50 <= 1 s'
 judged 1 'steady-confirm.p50 <= 1 s'
 
+# A few messages that are on their way at the end cannot break a quantile. Many can.
+cat >s.yaml <<'END'
+duration: 3 s
+nodes: {count: 1, program: broker, config: {durable: on}}
+network: {links: delay 2ms}
+clients: [{program: producer, rate: 1000/s, config: {topics: orders}}]
+END
+judged 0 'broker-unconfirmed >= 1, confirm.p99 <= 50 ms'
+judged 1 'confirm.p99 <= 50 ms' --set 'faults.timed=[{at: 2 s, kind: pause, nodes: n1}]'
+
 # A member has failed if it is too slow for any probe.
 cat >s.yaml <<'END'
 duration: 30 s

@@ -207,3 +207,20 @@ grep -q 'but others may stay' stderr || fail "pack promises too much"
 tar -xzOf guessed.tar.gz >unpacked
 expect 1 grep -aoE 'zebra.{4}' unpacked guessed/report.html
 [ "$(grep -oE '[0-9]visible|visible[0-9]|visible.field|\{value\}' guessed/report.html | sort -u | wc -l)" = 10 ] || fail "too much is masked"
+
+# A node cuts long values of its state, also in the middle of a secret.
+cat >cut.yaml <<'END'
+duration: 1 s
+nodes:
+  count: 1
+  config: {token: "${secret:CUT_TOKEN}"}
+  script: |
+    inspect(function() return {line = ("x"):rep(380) .. config.token} end)
+    sleep("10 ms")
+    error("wrong")
+END
+export CUT_TOKEN=MadeUp4Cut7Token9WithALongEnd2Follow
+expect 1 "$seedbed" run cut.yaml --out cut
+expect 0 "$seedbed" replay cut --until 5ms
+says 'xxxxxxxx'
+says_not MadeUp4Cut
