@@ -24,7 +24,7 @@ typedef struct MutantCounts {
 /* Makes the later runs of this process and its children count each mutation
  * that would apply. Call it at most once. The result is never freed. */
 const MutantCounts *mutant_survey(void);
-/* Returns how often a mutation has taken effect in the latest run of this process. */
+/* Returns how often a mutation has taken effect in the latest run. */
 uint64_t mutant_times(void);
 
 /* Takes @inner. Returns @inner itself if it carries a client, or if there is

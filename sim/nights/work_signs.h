@@ -18,7 +18,8 @@ bool work_signs_is_built_in(const char *name);
  * tells that the metric counts something bad. A built-in sign never does. */
 bool work_signs_is_limited(const char *name, const char *criterion);
 /* Returns the names of the signs of the run in @folder, and sets *@halted if a
- * node halted by itself in it, and *@served if a client was served. The caller owns the array. */
+ * node halted by itself in it, and *@served if a client was served. The caller
+ * owns the array. */
 GPtrArray *work_signs_of_run(const RunFolder *folder, bool *halted,
                              bool *served);
 

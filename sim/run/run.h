@@ -332,9 +332,8 @@ typedef struct RunResult {
     RunStall stall;
     CommandRefusal refusals[COMMAND_REFUSALS_SHOWN];
     Evidence evidence; /* the lacks that count for RunOptions.evidence */
-    bool
-        served; /* a client got an answer, and one of its operations, if any, succeeded */
-    bool unproven; /* `unknown` tells the first of them */
+    bool served;       /* a client was served; see run_clients.c */
+    bool unproven;     /* `unknown` tells the first of them */
     /* Hashes of scenario.yaml, plan.yaml and the files of node program and
      * companion. 0: there is none. */
     uint64_t scenario_hash, plan_hash, program_hash, companion_hash;

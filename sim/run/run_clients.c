@@ -44,7 +44,7 @@ is_scripted(const ClientGroup *group)
     return group->script.text != NULL || group->command.text != NULL;
 }
 
-/* Returns true if @probe tells of a wait that leaves no trace in the network. */
+/* Returns true if @probe tells of a wait that the network does not show. */
 static bool
 waits_in_vain(const Effect *probe)
 {

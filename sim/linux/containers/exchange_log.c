@@ -582,14 +582,23 @@ read_note(ExchangeLog *log, NodeId id, Note note, const uint8_t *data)
 const GPtrArray *
 exchange_log_all(ExchangeLog *log)
 {
+    return exchange_log_some(log, SIZE_MAX);
+}
+
+const GPtrArray *
+exchange_log_some(ExchangeLog *log, size_t bytes)
+{
+    size_t at = 0;
     Note note;
 
-    for (size_t at = 0; at < log->backlog->len; at += sizeof note + note.size) {
+    for (; at < MIN(log->backlog->len, bytes); at += sizeof note + note.size) {
         memcpy(&note, log->backlog->data + at, sizeof note);
         read_note(log, log->client, note,
                   log->backlog->data + at + sizeof note);
     }
-    g_byte_array_set_size(log->backlog, 0);
+    if (at > 0) {
+        g_byte_array_remove_range(log->backlog, 0, (guint)at);
+    }
     return log->all;
 }
 

@@ -106,6 +106,8 @@ void exchange_log_observe(ExchangeLog *log, const Record *record);
 /* Returns the Exchange pointers, sorted by `began`. They are borrowed. A
  * client's log reads most bytes only now, so call it only if they matter. */
 const GPtrArray *exchange_log_all(ExchangeLog *log);
+/* The same, but reads only about so many more @bytes of a client's log. */
+const GPtrArray *exchange_log_some(ExchangeLog *log, size_t bytes);
 /* Returns the distinct notes of the marks file, with their "#". Borrowed. */
 const GPtrArray *exchange_log_remarks(const ExchangeLog *log);
 /* Returns true if @exchange has ended with an error, or has not ended. */

@@ -317,16 +317,11 @@ judge_cases(CommandTests *tests, NodeId id, int status)
     note_meeting(tests, id);
 }
 
-/* A command may exit with 0 although each of its requests was refused. */
-static void
-find_refusals(CommandTests *tests, NodeId id)
+/* Returns true if a request of @all was served. Otherwise sets *@refused to the
+ * first one that was refused, if there is one. */
+static bool
+is_served(const GPtrArray *all, const Exchange **refused)
 {
-    const Scenario *scenario = checks_scenario(tests->checks);
-    const ClientGroup *group = scenario_client_group(scenario, id);
-    const GPtrArray *all = exchange_log_all(tests->clients[id].requests);
-    const Exchange *refused = NULL;
-    g_autofree char *key = NULL;
-
     for (unsigned i = 0; i < all->len; i++) {
         const Exchange *one = all->pdata[i];
 
@@ -338,11 +333,26 @@ find_refusals(CommandTests *tests, NodeId id)
             one->status != READER_UNAVAILABLE &&
             (one->status != READER_MISSING ||
              !g_str_has_prefix(one->protocol, "http"))) {
-            return;
+            return true;
         }
-        refused = refused ?: one;
+        *refused = *refused ?: one;
     }
-    if (refused != NULL && group != NULL) {
+    return false;
+}
+
+/* A command may exit with 0 although each of its requests was refused. Reading
+ * all of them is slow, and the first few usually show a success. */
+static void
+find_refusals(CommandTests *tests, NodeId id)
+{
+    const Scenario *scenario = checks_scenario(tests->checks);
+    const ClientGroup *group = scenario_client_group(scenario, id);
+    ExchangeLog *log = tests->clients[id].requests;
+    const Exchange *refused = NULL;
+    g_autofree char *key = NULL;
+
+    if (group != NULL && !is_served(exchange_log_some(log, 4096), &refused) &&
+        !is_served(exchange_log_all(log), &refused) && refused != NULL) {
         key = g_strdup_printf("clients.%td", group - scenario->clients);
         checks_lack(tests->checks, EVIDENCE_MOST, key,
                     "%s was never served: each request was refused, such as "

@@ -70,7 +70,7 @@ static const Table sums[] = {
                  "  held = held + excluded.held," REASON},
     {"idle", "(text) DO UPDATE SET runs = runs + excluded.runs"},
     {"lacks", "(key) DO UPDATE SET runs = runs + excluded.runs,"
-"  least = max(least, excluded.least)," REASON},
+              "  least = max(least, excluded.least)," REASON},
     {"properties", RESULTS_PROPERTIES_SUM},
     {NULL, NULL},
 };
@@ -91,7 +91,7 @@ static const Table bounds[] = {
                  "  held = max(held, excluded.held)," REASON},
     {"idle", "(text) DO UPDATE SET runs = max(runs, excluded.runs)"},
     {"lacks", "(key) DO UPDATE SET runs = max(runs, excluded.runs),"
-"  least = max(least, excluded.least)," REASON},
+              "  least = max(least, excluded.least)," REASON},
     {"properties", "(kind, name) DO UPDATE SET held = max(held, excluded.held),"
                    "  failed = max(failed, excluded.failed),"
                    "  tolerated = max(tolerated, excluded.tolerated)"},
