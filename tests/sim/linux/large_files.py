@@ -36,6 +36,7 @@ if os.path.exists("sums"):
         assert len(old) == len(found), name
         assert all(b in (a, ZEROS) for a, b in zip(old, found)), name
         print("lost" if old == found else "kept", "the last write to", name, flush=True)
+    print("ready", flush=True)
     time.sleep(99)
 files = {name: os.open(name, os.O_RDWR | os.O_CREAT) for name in NAMES}
 models = {name: bytearray() for name in NAMES}

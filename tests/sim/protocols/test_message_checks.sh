@@ -126,7 +126,7 @@ for acks in none single; do
     queue 1 nodes.config.routing=fanout "$slow"
     says 'private group, client 4: .*ended after the deadline'
 done
-latency='expect.criteria=[end-to-end.p50 <= 1 s]'
+latency='expect.criteria=[end-to-end.p99 <= 5 s]'
 queue 2 nodes.config.routing=fanout "$slow" clients.2.stop=3s "$latency"
 says 'a consumer ended with a backlog'
 queue 0 nodes.config.routing=fanout clients.1.stop=5s "$latency"

@@ -142,10 +142,10 @@ paused() {
 }
 paused 0 10ms
 counts published=30 skipped=0
-paused 2 1s
+paused 0 1s # the median holds even if the skipped ones wait for ever
 says '22 confirmed, 8 skipped'
 for pause in 3s 9s; do
-    paused 2 $pause
+    paused 1 $pause
     counts published=11 skipped=19
 done
 # A batch that goes out one by one is confirmed after 6, 8, ... 24 ms.

@@ -54,8 +54,8 @@ printed 'node 1 .*left: a b c d f g$'
 printed_times 1 'left:'
 fault 0 'kind: kill, nodes: all, after: open b, for: 1 ms' --set 'faults.stop=1 s'
 printed_times 0 'left:'
-fault 0 'kind: kill, nodes: all, after: open nothing'
-says 'did not begin'
+fault 2 'kind: kill, nodes: all, after: open nothing'
+says 'faults.plan.1 .* never struck, because no node got to "open nothing"'
 
 # A sweep proves nothing if one of its points never comes.
 set -- "$seedbed" sweep s.yaml --repeat 2 --jobs 1 --no-out --plan plan.yaml
@@ -63,10 +63,10 @@ echo '- {at: 500 ms, kind: kill, nodes: all, after: open b}' >plan.yaml
 expect 0 "$@"
 echo '- {at: 500 ms, kind: kill, nodes: all, after: open nothing}' >>plan.yaml
 expect 2 "$@"
-says 'no run judged a fault at "open nothing"'
+says 'in every run, faults.plan.2 .* no node got to "open nothing"'
 sed -i '2s/.*/- {at: 9 s, kind: crash, nodes: all, after: open b}/' plan.yaml
 expect 2 "$@"
-says 'no run judged a fault at "open b" \(crash, all\)'
+says 'faults.plan.2 \(crash at 9 s\) never began'
 # A plan can have more points than a result has rows.
 for stars in $(seq 52); do
     echo "- {at: 500 ms, kind: pause, nodes: n1, for: 1 us, after: 'open b$(printf "%${stars}s" | tr ' ' '*')'}"
@@ -74,7 +74,7 @@ done >plan.yaml
 expect 0 "$@"
 echo '- {at: 500 ms, kind: kill, nodes: all, after: open nothing}' >>plan.yaml
 expect 2 "$@"
-says 'no run judged the faults at all further points'
+says 'in every run, faults.plan.53 .* never struck'
 
 fault 0 'kind: call-error, nodes: n2, before: write c, error: ENOSPC'
 printed 'node 2 .*No space left'
