@@ -13,7 +13,8 @@ nodes:
 network: {links: delay 1ms 500us}
 
 clients:
-  - script: |
+  - timeout: 5 s  # an acknowledgement waits for the disk, which a fault slows by seconds
+    script: |
       local broker, http = require "broker", require "http"
       local TOPIC, GROUP = '{topic="events.paid"}', '{topic="events.paid",group="billing"}'
 

@@ -38,3 +38,5 @@ faults:
 
 expect:
   duties: true
+  # If n1 rightly refuses its disk, the leader has lost its quorum before its crash.
+  may_idle: [faults.timed.3]
