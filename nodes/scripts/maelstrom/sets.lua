@@ -19,7 +19,8 @@ local topologies = {
 }
 
 local function neighbours(topology)
-  local linked = topologies[topology] or require("seedbed.core").refuse(("found the unknown topology %s"):format(topology))
+  local linked = topologies[topology]
+    or require("seedbed.core").refuse(("found the unknown topology %s"):format(topology))
   local lists = {}
   for high, name in ipairs(names) do
     lists[name] = json.list()
