@@ -3,3 +3,4 @@
 title: Nodes that ping random peers
 duration: 10 s
 network: {links: delay 1ms 500us}
+expect: {may_idle: [faults]}  # the tiny form ends before them
