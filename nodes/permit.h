@@ -32,8 +32,9 @@ enum {
     PERMIT_ADMINISTER = 4,
     PERMIT_RUN = 8, /* start tasks */
     PERMIT_ALL = 15,
-    PERMIT_MONITOR = 16,     /* only for permit_metrics() */
-    PERMIT_GUARDS_HTTP = 32, /* no permission; see Permits.offered_by_http */
+    PERMIT_MONITOR = 16, /* only for permit_metrics() */
+    PERMIT_GUARDS_HTTP =
+        32, /* no permission; hosts set it in offered_by_http */
 };
 
 /* What a request touches. A rule without a scope covers all of these. */
@@ -68,9 +69,7 @@ typedef struct Permits {
                   bool allowed);
     uint64_t (*owner)(struct Permits *permits, LinkId link);
     /* The permissions that requests can need at listen.clients, and at
-     * listen.http without a password. The program may change the second. If it
-     * adds PERMIT_MONITOR, other machines need a rule for all but /metrics.
-     * A host that enforces this sets PERMIT_GUARDS_HTTP there before make(). */
+     * listen.http without a password. The program may change the second. */
     unsigned offered, offered_by_http;
     /* Returns true if the client at @link uses TLS. May be NULL. */
     bool (*has_tls)(struct Permits *permits, LinkId link);

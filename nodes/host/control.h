@@ -24,9 +24,10 @@ typedef enum ControlKind {
 } ControlKind;
 
 /* Limits of valid messages. */
-#define CONTROL_MESSAGE_MAX ((size_t)1 << 28)   /* bytes */
-#define CONTROL_INPUTS_MAX  4096u               /* in a request */
-#define CONTROL_EFFECTS_MAX 65536u              /* of one input */
+#define CONTROL_MESSAGE_MAX ((size_t)1 << 28) /* bytes */
+#define CONTROL_INPUTS_MAX  4096u             /* in a request */
+/* Of one input. A step of Raft may apply all requests that wait. */
+#define CONTROL_EFFECTS_MAX (1u << 22)
 #define CONTROL_PARTS_MAX   65536u              /* of one effect */
 #define CONTROL_HALT_MAX    4096u               /* bytes of a HALT's reason */
 #define CONTROL_PROBE_MAX   65535u              /* highest probe id */

@@ -127,12 +127,6 @@ programs_needs_cluster(const char *name)
     return false;
 }
 
-bool
-programs_founds_on_command(const char *name)
-{
-    return strcmp(name, roster_program.name) == 0;
-}
-
 unsigned
 programs_stop_timeout(const char *name)
 {

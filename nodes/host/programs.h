@@ -23,8 +23,6 @@ bool programs_may_run(const char *name, const char *protocol);
 /* Returns true if @name is a built-in program whose nodes must belong to the
  * cluster. */
 bool programs_needs_cluster(const char *name);
-/* Returns true if `founding = command` is the default for the program @name. */
-bool programs_founds_on_command(const char *name);
 /* Returns the default of a live node's stop_timeout, in seconds. */
 unsigned programs_stop_timeout(const char *name);
 

@@ -47,7 +47,7 @@ for n in 1 2 3; do
     {
         printf '%s\n' "self = $n" "program = platform" "data = data$n" \
             "peer.1 = unix:peer1" "peer.2 = unix:peer2" "peer.3 = unix:peer3" \
-            "listen.clients = unix:client$n" \
+            "founding = auto" "listen.clients = unix:client$n" \
             "permit = user:$(id -u) all" "permit = anyone read,write" \
             "listen.http = tcp:127.0.0.1:$((port == 0 ? 0 : port + n - 1))"
         [ $# = 0 ] || printf 'config.%s\n' "$@"

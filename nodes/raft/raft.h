@@ -16,6 +16,7 @@
  *
  * - raft_election: roles and votes
  * - raft_replication: the leader and its followers
+ * - raft_flow: how many bytes a follower gets ahead of its answers
  * - raft_pace: batches for idle learners
  * - raft_members: who belongs to the cluster, and who votes
  * - raft_members_change: how a leader adds and removes members
@@ -42,6 +43,7 @@
 #include "nodes/frame.h"
 #include "nodes/node_set.h"
 #include "nodes/quantity.h"
+#include "nodes/raft/raft_flow.h"
 #include "nodes/raft/raft_live.h"
 #include "nodes/raft/raft_log.h"
 #include "nodes/raft/raft_members.h"
@@ -237,6 +239,12 @@ typedef struct RaftBacklog {
     bool builds;
 } RaftBacklog;
 
+/* An AppendRequest that is not answered. */
+typedef struct RaftInflight {
+    uint64_t index; /* its last one */
+    uint64_t sent;  /* RaftFlow.sent after it */
+} RaftInflight;
+
 /* What a candidate or leader keeps about each node. */
 typedef struct RaftPeer {
     /* As candidate. */
@@ -250,12 +258,12 @@ typedef struct RaftPeer {
     uint64_t next_index;
     uint64_t match_index;
     uint64_t valid_sequence; /* ignore refusals of messages before this one */
-    uint64_t *inflight;      /* ring buffer: the last index of each message that
-                              * is not answered */
+    RaftInflight *inflight;  /* a ring buffer */
     unsigned inflight_first, inflight_count;
     /* The limit of inflight_count. A loss shrinks it. It is reset once the
      * leader has sent all its entries. */
     unsigned window;
+    RaftFlow flow;
     uint64_t gap_index; /* the last gap that it reported, and how often */
     unsigned gap_refusals;
     uint64_t empty_sequence;    /* of the last heartbeat */

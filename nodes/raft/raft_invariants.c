@@ -38,7 +38,8 @@ assert_progress(const Raft *raft, const RaftPeer *peer)
     g_assert(peer->stream_index == 0 || peer->stream_index > peer->match_index);
     for (unsigned i = 0; i < peer->inflight_count; i++) {
         uint64_t last = peer->inflight[(peer->inflight_first + i) %
-                                       raft->settings.inflight_max];
+                                       raft->settings.inflight_max]
+                            .index;
 
         g_assert(last > covered);
         covered = last;

@@ -35,7 +35,7 @@ static void acknowledged(Raft *raft, NodeId id, const RaftMessage *m,
                          Effects *fx);
 COLD static void refused(Raft *raft, NodeId id, const RaftMessage *m,
                          Effects *fx);
-static void inflight_push(Raft *raft, RaftPeer *peer, uint64_t index);
+static void inflight_push(Raft *raft, RaftPeer *peer, size_t bytes);
 static void inflight_pop(Raft *raft, RaftPeer *peer);
 static uint64_t match_of(const Raft *raft, NodeId id);
 static void advance_commit(Raft *raft, Effects *fx);
@@ -70,6 +70,7 @@ raft_replication_meet(Raft *raft, NodeId id)
     peer->answered_sequence = 0;
     peer->inflight_first = peer->inflight_count = 0;
     peer->window = (unsigned)raft->settings.inflight_max;
+    peer->flow = (RaftFlow){};
     peer->heard_at = raft->now;
     peer->sent_at = 0;
     peer->received_index = peer->stream_asked = 0;
@@ -82,7 +83,7 @@ raft_replication_meet(Raft *raft, NodeId id)
     peer->upgraded = id == raft->self;
     peer->wall = 0;
     if (peer->inflight == NULL) {
-        peer->inflight = g_new(uint64_t, raft->settings.inflight_max);
+        peer->inflight = g_new(RaftInflight, raft->settings.inflight_max);
     }
 }
 
@@ -451,7 +452,7 @@ flush_peer(Raft *raft, NodeId id, Effects *fx)
 }
 
 /* Sends one AppendRequest with entries from next_index on. Returns false if
- * that has to wait for the stream. */
+ * that has to wait for the stream, or for room in the window. */
 static bool
 send_entries(Raft *raft, NodeId id, Effects *fx)
 {
@@ -488,6 +489,10 @@ send_entries(Raft *raft, NodeId id, Effects *fx)
             return false;
         }
     }
+    if (!stream && peer->mode == RAFT_REPLICATE &&
+        !raft_flow_has_room(&peer->flow) && !BUG(RAFT_WINDOW_IGNORED)) {
+        return false;
+    }
     if (RARE(raft->trial_until != 0)) {
         room = MIN(room, raft_headway_batch_max(raft));
     }
@@ -508,7 +513,7 @@ send_entries(Raft *raft, NodeId id, Effects *fx)
     }
     if (peer->mode == RAFT_REPLICATE) {
         peer->next_index += count;
-        inflight_push(raft, peer, peer->next_index - 1);
+        inflight_push(raft, peer, message->size);
     }
     return true;
 }
@@ -653,6 +658,7 @@ acknowledged(Raft *raft, NodeId id, const RaftMessage *m, Effects *fx)
             RAFT_BUGGIFY(raft, PIPELINE_LATE, fx) ? RAFT_PROBE : RAFT_REPLICATE;
         peer->probe_sent = false;
         peer->inflight_count = 0;
+        raft_flow_lose(&peer->flow);
     }
     g_assert(peer->next_index > peer->match_index || BUG(RAFT_NEXT_IS_MATCH));
 }
@@ -733,7 +739,7 @@ refused(Raft *raft, NodeId id, const RaftMessage *m, Effects *fx)
 }
 
 static void
-inflight_push(Raft *raft, RaftPeer *peer, uint64_t index)
+inflight_push(Raft *raft, RaftPeer *peer, size_t bytes)
 {
     unsigned size = (unsigned)raft->settings.inflight_max;
     unsigned at = peer->inflight_first + peer->inflight_count;
@@ -742,21 +748,27 @@ inflight_push(Raft *raft, RaftPeer *peer, uint64_t index)
         return;
     }
     g_assert(peer->inflight_count < size);
-    peer->inflight[at < size ? at : at - size] = index;
+    raft_flow_send(&peer->flow, bytes, raft->now);
+    peer->inflight[at < size ? at : at - size] =
+        (RaftInflight){peer->next_index - 1, peer->flow.sent};
     peer->inflight_count++;
 }
 
 static void
 inflight_pop(Raft *raft, RaftPeer *peer)
 {
+    uint64_t sent = peer->flow.answered;
+
     while (peer->inflight_count > 0 &&
-           peer->inflight[peer->inflight_first] <= peer->match_index) {
+           peer->inflight[peer->inflight_first].index <= peer->match_index) {
+        sent = peer->inflight[peer->inflight_first].sent;
         peer->inflight_count--;
         peer->window += peer->window < raft->settings.inflight_max;
         if (++peer->inflight_first == raft->settings.inflight_max) {
             peer->inflight_first = 0;
         }
     }
+    raft_flow_answer(&peer->flow, sent, raft->now);
 }
 
 static uint64_t

@@ -41,7 +41,7 @@ libseedbed_service_a_SOURCES = \
 	nodes/raft/raft_replication.c nodes/raft/raft_snapshot.c \
 	nodes/raft/raft_storage.c nodes/raft/raft_transfer.c \
 	nodes/raft/raft_backlog.c nodes/raft/raft_headway.c \
-	nodes/raft/raft_pace.c nodes/raft/raft_scrub.c \
+	nodes/raft/raft_flow.c nodes/raft/raft_pace.c nodes/raft/raft_scrub.c \
 	nodes/raft/raft_wire.c nodes/raft/raft_witness.c nodes/raft/raft_monitor.c \
 	%D%/service.c %D%/service_album.c %D%/service_clock.c \
 	%D%/service_client.c %D%/service_clients.c %D%/service_events.c \

@@ -103,6 +103,8 @@ next(void *node, ClientCall *call, Stream *dice)
         draw(client, &ask, dice);
         client->since = call->id;
     }
+    /* Drawn changes look for faults, so they take every risk. */
+    ask.force = ask.remove != 0 && client->remove == 0;
     client->ask = ask;
     call->operation = CLIENT_MEMBERS;
     call->repeat = true; /* a repeated change is refused */

@@ -4,6 +4,7 @@
 #include "nodes/bugs.h"
 #include "nodes/frame.h"
 #include "nodes/packed.h"
+#include "nodes/raft/raft_idle.h"
 #include "nodes/raft/raft_transfer.h"
 #include "nodes/service/service_permit.h"
 
@@ -38,6 +39,49 @@ permit_for(LinkId link, const ServiceAdminister *ask, char act[ACT_SIZE])
         request.act = act;
     }
     return request;
+}
+
+/* Returns true if @ask removes a voter that a working majority needs. Then
+ * @reply says so. The client may ask again, because a node can be only late. */
+static bool
+lacks_majority(const Raft *raft, const ServiceAdminister *ask,
+               ServiceReply *reply)
+{
+    const RaftConfiguration *all = raft->configuration;
+    int part = raft_members_part(raft, ask->remove);
+    /* A new node gets its vote only when it has caught up. */
+    unsigned left = ask->add != 0 && !ask->learns, working = left;
+    NodeId silent = 0;
+    char text[128];
+
+    for (unsigned i = 0; i < all->count; i++) {
+        NodeId id = all->members[i].id;
+        unsigned votes = all->members[i].part & (RAFT_VOTES | RAFT_LEAVES);
+
+        if (votes != RAFT_VOTES || id == ask->remove) {
+            continue;
+        }
+        left++;
+        if (id == raft->self || (raft->peers[id].match_index > 0 &&
+                                 raft->now - raft_idle_heard_at(raft, id) <
+                                     raft->settings.election_timeout.low)) {
+            working++;
+        } else {
+            silent = id;
+        }
+    }
+    /* Raft itself refuses to add a member twice. */
+    if (ask->force || raft_members_part(raft, ask->add) > 0 || part < 0 ||
+        (part & RAFT_VOTES) == 0 || silent == 0 || working > left / 2) {
+        return false;
+    }
+    g_snprintf(text, sizeof text,
+               "node %u does not answer, so no working majority would be left; "
+               "remove that node first, or use --force",
+               silent);
+    reply->status = SERVICE_BUSY;
+    reply->value = slice_keep(slice_text(text));
+    return true;
 }
 
 void
@@ -77,7 +121,8 @@ service_members_answer(Raft *raft, bool owned, Permits *permits, LinkId link,
         reply->status = SERVICE_BUSY;
     } else if (ask.verb == SERVICE_TRANSFER) {
         refused = raft_transfer_begin(raft, ask.to);
-    } else if (!service_members_outdated(raft, reply)) {
+    } else if (!service_members_outdated(raft, reply) &&
+               !lacks_majority(raft, &ask, reply)) {
         refused = raft_members_change(
             raft, &(RaftChange){ask.add, ask.remove, ask.learns}, fx);
     }
@@ -115,7 +160,7 @@ service_members_encode(const ServiceAdminister *ask,
     size_t size = packed_u64_size(ask->id) + packed_u64_size(ask->verb) +
                   packed_u64_size(ask->add) + packed_u64_size(ask->remove) +
                   packed_u64_size(ask->learns) + packed_u64_size(ask->to) +
-                  packed_u64_size(ask->committed);
+                  packed_u64_size(ask->committed) + packed_u64_size(ask->force);
     uint8_t *end = packed_put_length(out + FRAME_HEADER, ADMINISTER, size);
 
     end = packed_put_u64(end, 1, ask->id);
@@ -125,6 +170,7 @@ service_members_encode(const ServiceAdminister *ask,
     end = packed_put_u64(end, 5, ask->learns);
     end = packed_put_u64(end, 6, ask->to);
     end = packed_put_u64(end, 7, ask->committed);
+    end = packed_put_u64(end, 8, ask->force);
     frame_header(out, (size_t)(end - out) - FRAME_HEADER);
     return (size_t)(end - out);
 }
@@ -167,6 +213,7 @@ service_members_decode(Slice bytes, ServiceAdminister *ask)
     ask->learns = packed_next_u64(&reader, 5) != 0;
     nodes[2] = packed_next_u64(&reader, 6);
     ask->committed = packed_next_u64(&reader, 7) != 0;
+    ask->force = packed_next_u64(&reader, 8) != 0;
     ask->verb = (ServiceVerb)verb;
     ask->add = (NodeId)nodes[0];
     ask->remove = (NodeId)nodes[1];

@@ -26,6 +26,7 @@ typedef struct ServiceAdminister {
     bool learns;        /* CHANGE: the new member never votes */
     NodeId to;          /* TRANSFER; 0: any voter */
     bool committed; /* LIST: answer "busy" until these members are committed */
+    bool force;     /* CHANGE: even if no working majority is left */
 } ServiceAdminister;
 
 /* Returns true if a client's request is one of these, and not one of the

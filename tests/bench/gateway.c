@@ -49,6 +49,7 @@ our_command(unsigned node, const unsigned *peers, unsigned port)
 {
     g_autofree char *file = g_strdup_printf("%u.conf", node);
     g_autofree char *text = g_strdup_printf(
+        "founding = auto\n"
         "self = %u\nprogram = platform\ndata = data/%u\n"
         "peer.1 = tcp:127.0.0.1:%u\npeer.2 = tcp:127.0.0.1:%u\n"
         "peer.3 = tcp:127.0.0.1:%u\nlisten.http = tcp:127.0.0.1:%u\n",

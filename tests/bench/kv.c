@@ -89,7 +89,8 @@ start_ours(Side *side)
         g_autofree char *text = NULL;
 
         make_address(side->clients[i]);
-        text = g_strdup_printf("self = %u\nprogram = raft-kv\n"
+        text = g_strdup_printf("founding = auto\n"
+                               "self = %u\nprogram = raft-kv\n"
                                "data = data/%s\n%slisten.clients = %s%s\n",
                                i + 1, name, members->str, scheme,
                                side->clients[i]);

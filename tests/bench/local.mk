@@ -147,7 +147,7 @@ bench-overhead: seedbed$(EXEEXT)
 	@$(bench_overhead) $(CASES)
 
 # The speed figures of the manual.
-EXTRA_DIST += %D%/seeds.sh
+EXTRA_DIST += %D%/pacing.py %D%/seeds.sh
 .PHONY: bench-headline
 bench-headline: seedbed$(EXEEXT)
 	@$(srcdir)/%D%/seeds.sh && $(bench_overhead) redis pgbench jvm gzip fork

@@ -230,7 +230,7 @@ trial_circuit(Site *site)
                               .circuit_after_ms = site->full ? 0 : 200};
     SeedbedClient *producer, *consumer;
 
-    site_configure("[broker]\nrouting = \"queue\"\n");
+    site_configure("[broker]\nrouting = \"queue\"\ndurable = false\n");
     site_start(site);
     DEMAND_OK(seedbed_producer_open(&producer, &options, NULL));
     DEMAND_SOON(seedbed_client_health(producer) == SEEDBED_HEALTH_READY);
@@ -269,7 +269,7 @@ trial_monitoring(Site *site)
     uint64_t count;
     Pair pair;
 
-    site_configure("[broker]\nrouting = \"queue\"\n");
+    site_configure("[broker]\nrouting = \"queue\"\ndurable = false\n");
     site_start(site);
     pair = pair_start("watched", 512);
     pair_begin(&pair, PAIR_ENDLESS, 50000);

@@ -39,7 +39,7 @@ start() {
     disown
 }
 for n in $(seq "$count"); do
-    printf '%s\n' "self = $n" "data = ${DATA:-/run}/data$n" 'founding = auto' 'busy_poll = 0' \
+    printf '%s\n' "self = $n" "data = ${DATA:-/run}/data$n" 'founding = auto' 'busy_poll = 0' 'permit = anyone all' \
         "listen.clients = tcp:192.0.2.$n:8001" "$configuration" >"/run/$n.conf"
     seq "$count" | sed 's/.*/peer.& = tcp:192.0.2.&:7001/' >>"/run/$n.conf"
 done

@@ -21,6 +21,7 @@ configure(Fleet *fleet, unsigned node, const char *more)
     g_autofree char *clients = address(fleet, node, 8000);
 
     g_string_append_printf(text,
+                           "founding = auto\npermit = anyone all\n"
                            "self = %u\nprogram = %s\ndata = %u.data\n"
                            "founding_wait = 0 s\nstop_timeout = 60\n"
                            "listen.clients = %s\n",

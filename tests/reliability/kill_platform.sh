@@ -17,7 +17,7 @@ fail() {
 
 start() {
     for n; do
-        printf '%s\n' "self = $n" "program = platform" "data = data$n" \
+        printf '%s\n' "self = $n" "program = platform" "data = data$n" 'founding = auto' \
             "peer.1 = unix:peer1" "peer.2 = unix:peer2" "peer.3 = unix:peer3" \
             "listen.clients = unix:client$n" "listen.http = unix:http$n" \
             "config.snapshot_threshold = 500" >"$n.conf"

@@ -12,6 +12,7 @@ nodes:
     max_connections: 1000
     connection_timeout: "5 s"
     routing: queue
+    durable: "no"
     memory_limit: "1 MiB"
     when_full: reject
     retention_size: "64 KiB"

@@ -17,6 +17,7 @@ nodes:
     topic.signals.buffer_size: 50000
     topic.signals.max_message_size: "32 KiB"
     topic.execution.routing: queue
+    topic.execution.durable: "no"
     topic.execution.buffer_size: 25000
     topic.execution.max_message_size: "16 KiB"
 

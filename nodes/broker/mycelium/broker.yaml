@@ -16,6 +16,7 @@ topics:
     max_message_size: 32768
   - name: execution
     routing: Queue
+    durable: false # without this line, set node.data
     buffer_size: 25000
     max_message_size: 16384
 

@@ -4,7 +4,7 @@
  * here. */
 #include "nodes/broker/mycelium/mycelium_config.h"
 
-#include "nodes/config.h"
+#include "nodes/broker/settings/broker_settings.h"
 #include "nodes/host/programs.h"
 #include "nodes/broker/mycelium/mycelium_settings.h"
 
@@ -161,20 +161,6 @@ write_line(GString *lines, const OutlineEntry *entry, GError **error)
 }
 
 static bool
-asks_for_durability(const OutlineEntry *entry)
-{
-    g_autofree char *line = g_strconcat("on=", spell(entry), NULL);
-    bool on = false;
-    ConfigKey key = {.name = "on", .kind = CONFIG_SWITCH, .target = &on};
-    char ignored[256];
-
-    return g_str_has_suffix(entry->key, ".durable") &&
-           config_parse(line, &key, 1, ignored, sizeof ignored) && on;
-}
-
-/* The default folder is beside the socket. That is often in /run or /tmp, which
- * a reboot empties, so durable topics must not use it. */
-static bool
 write_default_folder(GString *lines, const char *path,
                      const GPtrArray *settings, GError **error)
 {
@@ -185,14 +171,6 @@ write_default_folder(GString *lines, const char *path,
         return outline_fail(
             error, path, "server.socket_path",
             "missing, expected it, or an address and node.data");
-    }
-    for (unsigned i = 0; i < settings->len; i++) {
-        const OutlineEntry *entry = settings->pdata[i];
-
-        if (asks_for_durability(entry)) {
-            return outline_fail(error, entry->place, entry->key,
-                                "durable topics need a folder; set node.data");
-        }
     }
     g_string_append_printf(lines, "data = %s.data\n", socket->value);
     return true;
@@ -219,6 +197,21 @@ blame(GError **error, const char *path, const GPtrArray *settings,
                  g_str_has_prefix(key_end, ": ") ? key_end + 2 : text);
 }
 
+/* The default folder is beside the socket. That is often in /run or /tmp, which
+ * a reboot empties, so durable topics must not use it. */
+static bool
+lacks_folder(const LiveConfig *config, const GPtrArray *settings)
+{
+    BrokerSettings broker;
+    char ignored[256];
+    bool lacks = broker_settings_read(&broker, config->program_config->str,
+                                      ignored, sizeof ignored) &&
+                 broker_settings_may_be_durable(&broker, "dead.>");
+
+    broker_settings_clear(&broker);
+    return lacks && mycelium_settings_find(settings, "node.data") == NULL;
+}
+
 static bool
 check_broker(const LiveConfig *config, const GPtrArray *settings,
              GError **error)
@@ -238,6 +231,12 @@ check_broker(const LiveConfig *config, const GPtrArray *settings,
         return false;
     }
     program->free(node);
+    if (lacks_folder(config, settings)) {
+        return outline_fail(
+            error, config->path, "node.data",
+            "missing; durable topics need a folder, and a queue "
+            "is durable unless it has durable = false");
+    }
     return config->listen_client_count > 0 ||
            outline_fail(error, config->path, "server.socket_path",
                         "missing, expected it or a bind_address with a port");

@@ -137,11 +137,11 @@ take_rule(BrokerTopicSettings *topic, const GString *lines)
     }
 }
 
-BrokerTopicSettings
-broker_settings_topic(const BrokerSettings *settings, const char *name,
-                      bool durable, bool clustered)
+/* Returns @topic with the lines for the topic @name. */
+static BrokerTopicSettings
+with_lines(const BrokerSettings *settings, const char *name,
+           BrokerTopicSettings topic)
 {
-    BrokerTopicSettings topic = defaults(name, durable, clustered);
     g_autoptr(GString) rest = g_string_new(NULL);
     char error[1], source[TOPIC_NAME_SIZE];
     bool dead = topic_name_source(name, source);
@@ -166,6 +166,20 @@ broker_settings_topic(const BrokerSettings *settings, const char *name,
     return topic;
 }
 
+BrokerTopicSettings
+broker_settings_topic(const BrokerSettings *settings, const char *name,
+                      bool durable, bool clustered)
+{
+    BrokerTopicSettings plain = defaults(name, durable, clustered);
+    BrokerTopicSettings topic = with_lines(settings, name, plain);
+
+    /* A queue is durable unless a line says otherwise. */
+    plain.durable = true;
+    return topic.routing.chosen == BROKER_QUEUE && !topic.durable
+               ? with_lines(settings, name, plain)
+               : topic;
+}
+
 bool
 broker_settings_durable(const BrokerSettings *settings, const char *name)
 {
@@ -176,19 +190,29 @@ bool
 broker_settings_may_be_durable(const BrokerSettings *settings,
                                const char *pattern)
 {
-    BrokerTopicSettings topic = defaults("", false, false);
+    BrokerTopicSettings plain = defaults("", false, false), queue = plain;
     g_autoptr(GString) rest = g_string_new(NULL);
     char error[1];
+    bool may;
 
-    take_topic(&topic, settings->general->str, rest, error, sizeof error);
+    queue.durable = true;
+    take_topic(&plain, settings->general->str, rest, error, sizeof error);
+    take_topic(&queue, settings->general->str, rest, error, sizeof error);
+    may = plain.durable ||
+          (queue.routing.chosen == BROKER_QUEUE && queue.durable);
     for (GTreeNode *node = g_tree_node_first(settings->rules);
-         node != NULL && !topic.durable; node = g_tree_node_next(node)) {
+         node != NULL && !may; node = g_tree_node_next(node)) {
         if (topic_name_is_dead(pattern) ||
             topic_name_overlaps(g_tree_node_key(node), pattern)) {
-            take_rule(&topic, ladder_item(node));
+            BrokerTopicSettings as_queue = queue;
+
+            take_rule(&plain, ladder_item(node));
+            take_rule(&as_queue, ladder_item(node));
+            may = plain.durable ||
+                  (as_queue.routing.chosen == BROKER_QUEUE && as_queue.durable);
         }
     }
-    return topic.durable;
+    return may;
 }
 
 /* ---- comparing nodes ---- */

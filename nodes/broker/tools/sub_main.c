@@ -1,8 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* seedbed-sub: prints messages, and acknowledges them once they are written. */
+/* seedbed-sub: prints messages, and acknowledges them once they are read. */
 #include <errno.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdio_ext.h>
+#include <sys/ioctl.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include "nodes/broker/tools/tool_options.h"
 #include "nodes/broker/tools/sub_list.h"
@@ -10,6 +14,11 @@
 
 #define HELD_MAX 256u
 #define LOOK_MS  50 /* between looks at signals and the connection */
+/* A reader such as head(1) drops what it has read ahead. So a pipe gets one
+ * message at a time, and one more after each so many messages. */
+#define PIPE_RAMP 1024u
+/* How long the reader of a pipe may still take after a signal. */
+#define STOP_WAIT_US G_USEC_PER_SEC
 
 static const char usage[] =
     "Usage: seedbed-sub [OPTION]... PATTERN...\n"
@@ -59,6 +68,7 @@ typedef struct Sub {
     uint64_t reported; /* the missed messages that notices have counted */
     unsigned delimiter;
     bool disconnected, blocked;
+    bool piped;    /* acknowledgements wait for the reader of a pipe */
     bool wildcard; /* it has one, and has not warned of the group default */
     uint64_t held[HELD_MAX]; /* ids of messages that may not be written yet */
     unsigned held_count;
@@ -158,6 +168,30 @@ print_message(Sub *sub, const SeedbedMessage *message)
     sub->printed++;
 }
 
+/* Waits until the pipe is empty. Returns false and sets errno if its reader has
+ * gone, or if it takes too long after a signal. Linux has no event for this. */
+static bool
+await_reader()
+{
+    struct pollfd out = {.fd = STDOUT_FILENO};
+    long pause_us = 1, stopped_us = 0;
+    int unread;
+
+    while (ioctl(STDOUT_FILENO, FIONREAD, &unread) == 0) {
+        if (unread == 0) {
+            return true;
+        }
+        if (out.revents != 0 || stopped_us > STOP_WAIT_US) {
+            errno = out.revents != 0 ? EPIPE : EINTR;
+            return false;
+        }
+        ppoll(&out, 1, &(struct timespec){.tv_nsec = pause_us * 1000}, NULL);
+        stopped_us += stopped ? pause_us : 0;
+        pause_us = MIN(2 * pause_us, 10'000);
+    }
+    return false;
+}
+
 /* Writes the output, and then acknowledges its messages. Returns false if the
  * write fails. Lost acknowledgements are reported when the client closes. */
 static bool
@@ -166,7 +200,8 @@ commit(Sub *sub)
     bool failed;
 
     toucher_set(&sub->toucher, sub->held_count > 0 ? sub->held[0] : 0);
-    failed = ferror(stdout) || fflush(stdout) != 0;
+    failed = ferror(stdout) || fflush(stdout) != 0 ||
+             (sub->piped && sub->held_count > 0 && !await_reader());
     toucher_set(&sub->toucher, 0);
     if (failed) {
         postal_say(POSTAL_FAILED, "cannot write to standard output: %s",
@@ -236,6 +271,8 @@ print_some(Sub *sub)
 {
     const SeedbedMessage *message;
     size_t size = 0;
+    uint64_t most =
+        sub->piped ? MIN(1 + sub->printed / PIPE_RAMP, HELD_MAX) : HELD_MAX;
     SeedbedStatus status;
 
     do {
@@ -246,7 +283,7 @@ print_some(Sub *sub)
         }
         print_message(sub, message);
         size += message->size;
-    } while (sub->held_count < HELD_MAX && size < BUFSIZ &&
+    } while (sub->held_count < most && size < BUFSIZ &&
              sub->printed < sub->count && !ferror(stdout));
     return status == SEEDBED_TIMEOUT ? SEEDBED_OK : status;
 }
@@ -256,6 +293,7 @@ static int
 print_all(Sub *sub)
 {
     gint64 last = g_get_monotonic_time();
+    struct stat out;
     int error =
         sub->options.no_ack ? 0 : toucher_start(&sub->toucher, sub->client);
 
@@ -263,6 +301,8 @@ print_all(Sub *sub)
         return postal_say(POSTAL_FAILED, "cannot start a thread: %s",
                           g_strerror(error));
     }
+    sub->piped = !sub->options.no_ack && !given.watch &&
+                 fstat(STDOUT_FILENO, &out) == 0 && S_ISFIFO(out.st_mode);
     while (!stopped && sub->printed < sub->count) {
         SeedbedStatus status = print_some(sub);
         bool idle = sub->held_count == 0;

@@ -394,8 +394,6 @@ on_request(void *context, void *state, WebConnection *connection,
                    slice_of(page, sizeof page));
     } else if (monitors) {
         serve(client, &gateway->anybody, request);
-    } else if (anonymous && gateway->unguarded) {
-        fail(client, "forbidden", "upgrade seedbed-node, or set gateway_users");
     } else if ((user = identify(client, request)) != NULL) {
         serve(client, user, request);
     }
@@ -427,9 +425,6 @@ make(Front *front, const NodeSetup *setup)
     }
     gateway->front = front;
     gateway->permits = permit_take(setup, PERMIT_READ);
-    gateway->unguarded =
-        gateway->permits != NULL &&
-        !(gateway->permits->offered_by_http & PERMIT_GUARDS_HTTP);
     gateway->monitor = setup->monitor;
     gateway->server =
         web_server_new(&handler, gateway, &gateway->limits, FRONT_GUEST_TIMER);

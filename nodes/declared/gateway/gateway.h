@@ -36,7 +36,6 @@ typedef struct Gateway {
     /* The platform has telemetry. The listen.http of any other program may be
      * meant only for monitoring, as in version 0.1.0. */
     bool platform;
-    bool unguarded; /* the live host lacks PERMIT_GUARDS_HTTP */
     Front *front;
     Permits *permits;
     WebServer *server;

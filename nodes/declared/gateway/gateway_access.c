@@ -132,9 +132,7 @@ gateway_configure(void *self, const char *config, GString *rest, char *error,
         (GatewayUser){"", "", ROLE_ADMIN, tenant_named(gateway, "")};
     if (gateway->permits != NULL) {
         gateway->permits->offered_by_http =
-            g_hash_table_size(gateway->users) > 0
-                ? 0
-                : PERMIT_ADMINISTER | (gateway->platform ? 0 : PERMIT_MONITOR);
+            g_hash_table_size(gateway->users) > 0 ? 0 : PERMIT_ADMINISTER;
     }
     return true;
 }

@@ -131,15 +131,17 @@ host_of(const LiveAddress *address)
     return address->text + strlen("tcp:");
 }
 
-static bool
-is_local(const LiveAddress *address)
+bool
+live_address_is_local(const LiveAddress *address)
 {
     const struct sockaddr_in6 *ip6 = (const void *)&address->socket;
 
     return address->socket.ss_family == AF_UNIX ||
            g_str_has_prefix(host_of(address), "127.") ||
            (address->socket.ss_family == AF_INET6 &&
-            IN6_IS_ADDR_LOOPBACK(&ip6->sin6_addr));
+            (IN6_IS_ADDR_LOOPBACK(&ip6->sin6_addr) ||
+             (IN6_IS_ADDR_V4MAPPED(&ip6->sin6_addr) &&
+              ip6->sin6_addr.s6_addr[12] == IN_LOOPBACKNET)));
 }
 
 static bool
@@ -159,7 +161,7 @@ live_address_for_others(LiveAddress *out, const LiveAddress *listener,
     g_autofree char *text = NULL;
 
     if (live_address_any_port(listener) ||
-        (is_local(listener) && !is_local(node))) {
+        (live_address_is_local(listener) && !live_address_is_local(node))) {
         return false;
     }
     if (listener->socket.ss_family == AF_UNIX) {

@@ -21,6 +21,8 @@ bool live_address_parse(LiveAddress *address, const char *text, GError **error);
 /* Sets @address to that of the socket @fd, or of its other end if @remote. Its
  * text is for messages. */
 void live_address_of(LiveAddress *address, int fd, bool remote);
+/* Returns true for loopback and for Unix sockets. */
+bool live_address_is_local(const LiveAddress *address);
 /* Returns true if the port is 0: the system chooses one. */
 bool live_address_any_port(const LiveAddress *address);
 /* Sets @out to the address at which others reach @listener, on a node whose

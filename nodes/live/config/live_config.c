@@ -85,6 +85,7 @@ live_config_parse(const char *path, const char *text, GError **error)
     parser.config->busy_poll = SIM_NEVER;
     parser.config->send_buffer = 8 * MIB;
     parser.config->datagram_buffer = 1 * MIB;
+    parser.config->founds_on_command = true;
     /* Members dial the founders at least every 1.25 s (live_datagrams.c). */
     parser.config->founding_wait = 1500 * SIM_MS;
     parser.peers = g_new0(LiveAddress, NODE_ID_MAX + 1);
@@ -167,9 +168,6 @@ parse_program(Parser *parser, const char *value, GError **error)
 {
     (void)error;
     parser->config->program = g_strdup(value);
-    if (!g_hash_table_contains(parser->config->lines, "founding")) {
-        parser->config->founds_on_command = programs_founds_on_command(value);
-    }
     return true;
 }
 
@@ -694,17 +692,43 @@ live_config_place(const LiveConfig *config, const char *key)
                      : g_strdup_printf("%s:%u", config->path, line);
 }
 
+/* Returns one of @addresses at which clients of other machines need no
+ * certificate, or NULL. */
+static const LiveAddress *
+find_open(const LiveConfig *config, const LiveAddress *addresses,
+          unsigned count)
+{
+    for (unsigned i = 0; i < count; i++) {
+        if (!live_address_is_local(&addresses[i]) &&
+            !(addresses[i].tls && config->access.tls.ca != NULL)) {
+            return &addresses[i];
+        }
+    }
+    return NULL;
+}
+
 bool
 live_config_fits_rules(const LiveConfig *config, const Permits *permits,
                        GError **error)
 {
     const GPtrArray *rules = config->access.rules;
+    const LiveAddress *open =
+        find_open(config, config->listen_clients, config->listen_client_count)
+            ?: find_open(config, config->listen_http,
+                         config->listen_http_count);
 
+    if (rules == NULL && permits->offered == 0 && open != NULL) {
+        g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_INVAL,
+                    "%s: permit: the program %s serves anyone who reaches %s; "
+                    "add 'permit = anyone all', or use tls.ca",
+                    config->path, config->program, open->text);
+        return false;
+    }
     for (unsigned i = 0; rules != NULL && i < rules->len; i++) {
         g_autofree char *key = g_strdup_printf("permit %u", i + 1);
         g_autofree char *place = live_config_place(config, key);
 
-        if (permits->offered == 0) {
+        if (permits->offered == 0 && !live_rules_allows_all(rules, i)) {
             g_set_error(
                 error, G_FILE_ERROR, G_FILE_ERROR_INVAL,
                 "%s: permit: the program %s does not check permissions; "

@@ -160,6 +160,15 @@ live_rules_can_match(const GPtrArray *rules, unsigned index,
 }
 
 bool
+live_rules_allows_all(const GPtrArray *rules, unsigned index)
+{
+    const Rule *rule = rules->pdata[index];
+
+    return rule->who == ANYONE && rule->scope == NULL &&
+           (rule->permissions & PERMIT_ALL) == PERMIT_ALL;
+}
+
+bool
 live_rules_equal(const GPtrArray *a, const GPtrArray *b)
 {
     if (a == NULL || b == NULL || a->len != b->len) {

@@ -23,6 +23,8 @@ typedef struct LiveCaller {
 
 /* Adds the rule in @text. On a mistake, returns false and sets @error. */
 bool live_rules_add(GPtrArray **rules, const char *text, GError **error);
+/* Returns true if the rule at @index lets anyone do everything. */
+bool live_rules_allows_all(const GPtrArray *rules, unsigned index);
 /* Returns false and sets @error if the rule at @index can never do what it says
  * in the program of @permits. @has_ca: the node has the key tls.ca. */
 bool live_rules_can_match(const GPtrArray *rules, unsigned index,

@@ -65,6 +65,7 @@ struct LiveConnection {
     LiveOrigin origin;  /* the owner's: of the peer's folder */
     char *addresses;    /* the owner's: a note that waits; freed at the end */
     LiveCaller *caller; /* the owner's: of a client; freed at the end */
+    bool trusted;       /* the owner's: this client needs no rule */
     bool disagrees;     /* the owner's: the peer has other witnesses */
     bool admitted;      /* the owner's: the peer's notes were good */
     LiveTls *tls;       /* or NULL */

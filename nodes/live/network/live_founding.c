@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Looks for an existing cluster before the program may found one. If all
  * founders have lost their folders, only later members know of it. */
-#include "nodes/live/util/live_log.h"
 #include "nodes/live/identity/live_found_mark.h"
 #include "nodes/live/network/live_network_private.h"
 
@@ -20,30 +19,6 @@ has_listened(const LiveNetwork *net)
            net->listened >= net->config->founding_wait;
 }
 
-/* Warns once if this founder would not wait for a later node after the loss of
- * its folder. */
-static void
-warn(LiveNetwork *net)
-{
-    const LiveConfig *config = net->config;
-
-    if (config->founds_on_command ||
-        config->self > live_config_founders(config)) {
-        return;
-    }
-    for (NodeId id = live_config_founders(config) + 1;
-         !net->warned && id <= config->node_count; id++) {
-        if (id > net->known->line_count ||
-            (net->peers[id].greeted && node_set_has(&config->absent, id))) {
-            net->warned = true;
-            live_log_warning(
-                "add 'founding = command' to %s: if the founders lose their "
-                "folders, they can found a second cluster without node %u",
-                config->path, id);
-        }
-    }
-}
-
 void
 live_founding_judge(LiveNetwork *net, SimTime passed)
 {
@@ -54,7 +29,6 @@ live_founding_judge(LiveNetwork *net, SimTime passed)
     }
     if (live_folders_cluster(net->folders) != 0) {
         net->known->shown.may_found = false;
-        warn(net);
         return;
     }
     if (net->member != 0) {
@@ -107,7 +81,8 @@ live_founding_explain(const LiveNetwork *net, GString *line)
             net->member);
         return;
     }
-    if (live_mark_missing(net->config)) {
+    if (live_mark_missing(net->config) &&
+        !live_mark_has_data(net->config->data)) {
         g_string_append(line,
                         "; the folder has no data: if the cluster is new, use "
                         "--found, or else see LOST DATA in seedbed-node(1)");

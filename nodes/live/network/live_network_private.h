@@ -50,7 +50,6 @@ struct LiveNetwork {
     unsigned dialled;     /* the peers up to this one */
     SimTime listened;     /* for members of an existing cluster */
     NodeId member;        /* such a member, or 0 */
-    bool warned;          /* that a second cluster is possible */
     bool unmarked;        /* this node needs --found */
     LiveLost lost;
     bool has_lost; /* this node's folder is wrong: it will end at once */

@@ -2,7 +2,6 @@
 /* A client is identified at its first request that needs it. */
 #include "nodes/live/network/live_permits.h"
 
-#include <netinet/in.h>
 #include <pwd.h>
 #include <stdio.h>
 
@@ -186,34 +185,19 @@ describe(Permits *shown, const PermitRequest *request)
                : NULL;
 }
 
+/* Returns true if a node without rules serves this client: it is on this
+ * machine, or has shown a certificate. */
 static bool
-is_loopback(const LiveAddress *address)
+is_trusted(LiveConnection *conn)
 {
-    const struct sockaddr_in *ip4 = (const void *)&address->socket;
-    const struct sockaddr_in6 *ip6 = (const void *)&address->socket;
+    LiveAddress remote = {};
 
-    return address->socket.ss_family == AF_INET
-               ? ntohl(ip4->sin_addr.s_addr) >> 24 == IN_LOOPBACKNET
-               : IN6_IS_ADDR_LOOPBACK(&ip6->sin6_addr);
-}
-
-/* Returns true if listen.http gives other machines only /metrics. */
-static bool
-guards_http(const LivePermits *permits)
-{
-    return permits->rules == NULL &&
-           (permits->shown.offered_by_http & PERMIT_MONITOR) != 0;
-}
-
-static bool
-is_local(LiveConnection *conn)
-{
-    LiveAddress remote = {0};
-
-    if (conn != NULL) {
+    if (!conn->trusted) {
         live_address_of(&remote, live_connection_fd(conn), true);
+        conn->trusted = live_address_is_local(&remote) ||
+                        (conn->tls != NULL && *identify(conn)->certificate);
     }
-    return remote.socket.ss_family == AF_UNIX || is_loopback(&remote);
+    return conn->trusted;
 }
 
 static bool
@@ -221,32 +205,30 @@ check(Permits *shown, const PermitRequest *request, bool allowed)
 {
     LivePermits *permits = (LivePermits *)shown;
     LinkId link = request->link;
-    bool guarded = guards_http(permits) && link_channel(link) == CHANNEL_HTTP &&
-                   !permit_suffices(request, PERMIT_MONITOR) &&
-                   !is_local(client_at(permits, link));
-    LiveConnection *conn;
+    LiveConnection *conn = client_at(permits, link);
+    bool stranger = false;
 
-    allowed &= !guarded;
-    if (allowed && permits->rules == NULL) {
-        return true;
-    }
-    conn = client_at(permits, link);
     if (allowed && conn == NULL) {
         /* It is this node, a peer, or a client that has just been reset. */
-        allowed = !link_is_stream(link) ||
+        allowed = permits->rules == NULL || !link_is_stream(link) ||
                   g_hash_table_contains(permits->net->streams, &link);
     } else if (allowed && request->user == NULL) {
-        allowed = live_rules_allow(permits->rules, identify(conn), request);
+        stranger = permits->rules == NULL && !is_trusted(conn);
+        allowed =
+            permits->rules != NULL
+                ? live_rules_allow(permits->rules, identify(conn), request)
+                : !stranger;
     }
     if (!allowed && !request->quiet) {
         permit_log(shown,
                    line_about(permits, conn, identify(conn), request, false),
                    0);
     }
-    if (guarded) {
+    if (stranger) {
         g_strlcpy(shown->refusal,
-                  PERMIT_DENIED ": beyond loopback, the gateway needs a permit "
-                                "line or gateway_users",
+                  PERMIT_DENIED
+                  ": beyond loopback, a client without an "
+                  "identity needs a permit line in the node's file",
                   sizeof shown->refusal);
     } else if (!allowed) {
         live_rules_explain(request, shown);
@@ -317,7 +299,8 @@ live_permits_reload(LivePermits *permits, const LiveConfig *config)
     }
     if (permits->rules == NULL) {
         live_log_warning(
-            "no permit line is left, so every client may do everything");
+            "no permit line is left, so each client on this machine or with a "
+            "certificate may do everything");
     }
     live_log("took new rules, and reset %u client%s", count,
              count == 1 ? "" : "s");
@@ -334,14 +317,14 @@ warn(const LiveConfig *config, const LiveAddress *addresses, unsigned count,
     for (const LiveAddress *at = addresses; at < addresses + count; at++) {
         if (at->socket.ss_family != AF_UNIX &&
             !(at->tls && config->access.tls.ca != NULL) &&
-            (worst == NULL || !is_loopback(at))) {
+            (worst == NULL || !live_address_is_local(at))) {
             worst = at;
         }
     }
     if (worst != NULL && open != 0) {
         live_log_warning("%s%s %s can %s without authentication; %s",
                          config->log_json ? "" : "warning: ",
-                         guarded || is_loopback(worst)
+                         guarded || live_address_is_local(worst)
                              ? "every user of this machine who connects to"
                              : "anyone who reaches",
                          worst->text,
@@ -367,9 +350,9 @@ live_permits_warn(const LivePermits *permits, const LiveConfig *config)
          permits->shown.offered & risky, false,
          "give the peers unix: or tls: addresses");
     warn(config, config->listen_clients, config->listen_client_count,
-         permits->shown.offered & open, false,
+         permits->shown.offered & open, permits->rules == NULL,
          "see PERMISSIONS in seedbed-node(1)");
     warn(config, config->listen_http, config->listen_http_count,
-         permits->shown.offered_by_http & open, guards_http(permits),
+         permits->shown.offered_by_http & open, permits->rules == NULL,
          "see PERMISSIONS in seedbed-node(1)");
 }

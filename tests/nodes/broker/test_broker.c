@@ -19,8 +19,11 @@ static const struct {
      {{PUB "x; 3" SUB "; 4" GROUP "; 5" GROUP, "1 received 1"},
       {PUB "abcd", "1 received 4; 3 t@1 abcd; 4 t@1 ab; 5 t@3 cd"},
       {"4 drop", "5 t@1 ab #2"}}},
+    {"a queue is durable by default",
+     "topic.t.routing=queue",
+     {{PUB "a; 1 publish topic=u body=b", "1 synced 1; 1 received 1"}}},
     {"a queue waits for its first group",
-     "routing=queue retention_size=0",
+     "routing=queue durable=no retention_size=0",
      {{PUB "a; wait 100; 3" SUB "; 4" SUB, "1 received 1; 3 t@0 a"},
       {PUB "bc", "1 received 2; 4 t@1 b; 3 t@2 c"}}},
     {"patterns",
@@ -37,7 +40,7 @@ static const struct {
       {"1 publish topic=a.b body=x", "1 received 1; 3 a.b@0 x"},
       {"3 drop; 1 publish topic=a.b.c body=x", "1 received 1; 4 a.b.c@0 x"}}},
     {"topics take turns",
-     "routing=queue",
+     "routing=queue durable=no",
      {{PUB "ab; 1 publish topic=u body=xy; 3 subscribe body=* count=1",
        "1 received 2; 1 received 2; 3 t@0 a"},
       {"3 settle tag=1 count=1; 3 settle tag=2 count=1",
@@ -95,14 +98,15 @@ static const struct {
       {"wait 1000; " PUB "c sequence=3", "1 DUPLICATE 1"},
       {"wait 1100; " PUB "c sequence=3", "1 synced 1"}}},
     {"a refusal must be read first",
-     "routing=queue buffer_size=2 when_full=reject",
+     "routing=queue durable=no buffer_size=2 when_full=reject",
      {{PUB "abc", "1 received 2; 1 FULL 1"},
       {"3" SUB "; " PUB "d", "3 t@0 ab"},
       {PUB "d sequence=4 round=1", "1 received 1; 3 t@2 d"}}},
     {"block, and reload",
-     "routing=queue buffer_size=2",
+     "routing=queue durable=no buffer_size=2",
      {{PUB "abcd", "1 received 2; 1 paused"},
-      {"config routing=queue buffer_size=3; wait 40000", "1 received 1"},
+      {"config routing=queue durable=no buffer_size=3; wait 40000",
+       "1 received 1"},
       {"3" SUB, "3 t@0 ab; 3 t@2 c; 1 received 1; 1 resumed; 3 t@3 d"}}},
     {"drop_oldest",
      "durable=yes buffer_size=3 when_full=drop_oldest",
@@ -115,7 +119,7 @@ static const struct {
       {"wait 200", "1 received 1; 1 resumed; 4 t@2 c"},
       {PUB "d", "3 missed 1; 1 received 1; 4 t@3 d"}}},
     {"priorities and times",
-     "routing=queue",
+     "routing=queue durable=no",
      {{PUB "a delay=70; " PUB "b time=30; " PUB "c; " PUB "d priority=9",
        "1 received 1; 1 received 1; 1 received 1; 1 received 1"},
       {"3" SUB "; wait 29", "3 t@3 d; 3 t@2 c"},
@@ -200,14 +204,15 @@ static const struct {
        "4 NOT_FOUND; 1 NOT_FOUND 1; 4 LIMIT"},
       {"wait 900; 4 hello producer=1; wait 200", "1 FENCED; 3 UNAVAILABLE"}}},
     {"an idle topic makes room",
-     "max_topics=2 topic.q.routing=queue",
+     "max_topics=2 topic.q.routing=queue durable=no",
      {{"1 publish topic=q body=x; " PUB "a; wait 9000; 3 subscribe body=u",
        "1 received 1; 1 received 1; 3 NOT_FOUND"},
       {"wait 2000; 3 subscribe body=u; 4 subscribe body=v; 5 subscribe body=q",
        "4 NOT_FOUND; 5 q@0 x"}}},
     {"a refused message drops nothing",
-     "routing=queue buffer_size=2 when_full=drop_oldest",
-     {{PUB "ab; config routing=queue buffer_size=2 when_full=drop_oldest "
+     "routing=queue durable=no buffer_size=2 when_full=drop_oldest",
+     {{PUB "ab; config routing=queue durable=no buffer_size=2 "
+           "when_full=drop_oldest "
            "validation=performance",
        "1 received 2"},
       {PUB "cd; 3" SUB, "1 INVALID 1; 3 t@0 ab"}}},
@@ -239,7 +244,7 @@ static const struct {
        "count=3; 3" SUB,
        "3 missed 2"}}},
     {"a watcher is not the first group of a queue",
-     "routing=queue retention_size=0 buffer_size=2 when_full=reject",
+     "routing=queue durable=no retention_size=0 buffer_size=2 when_full=reject",
      {{PUB "a; 3" SUB " watch=1; " PUB "b",
        "1 received 1; 1 received 1; 3 t@1 b"},
       {"wait 500; " PUB "c; 4" SUB, "1 FULL 1; 4 t@0 a; 4 t@1 b"},
@@ -587,7 +592,7 @@ START_TEST(reads_many_settings_in_pieces)
     rig->interrupts = true;
     broker_rig_do(rig, line->str);
     ck_assert_uint_ne(rig->instant_id, 0);
-    broker_rig_do(rig, _i == 2 ? "config routing=queue" : "");
+    broker_rig_do(rig, _i == 2 ? "config routing=queue durable=no" : "");
     rig->interrupts = false;
     ck_assert_str_eq(broker_rig_do(rig, PUB "a"),
                      _i == 0 ? "1 synced 1" : "1 received 1");
@@ -630,7 +635,7 @@ END_TEST
 
 START_TEST(a_large_backlog_keeps_its_priorities)
 {
-    BrokerRig *rig = broker_rig_new("routing=queue");
+    BrokerRig *rig = broker_rig_new("routing=queue durable=no");
 
     for (unsigned i = 0; i < 20000; i++) {
         broker_rig_do(rig, PUB "a");

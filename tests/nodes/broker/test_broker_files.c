@@ -220,9 +220,10 @@ END_TEST
 
 START_TEST(files_go_when_their_messages_are_acknowledged)
 {
-    BrokerRig *rig = broker_rig_new(
-        "topic.t.durable=yes routing=queue when_full=spill buffer_size=1 "
-        "log_segment_size=512 cache_size=0 retention_size=0");
+    BrokerRig *rig =
+        broker_rig_new("topic.t.durable=yes routing=queue durable=no "
+                       "when_full=spill buffer_size=1 "
+                       "log_segment_size=512 cache_size=0 retention_size=0");
     const char *said;
 
     for (unsigned i = 0; i < 40; i++) {
@@ -244,8 +245,8 @@ END_TEST
 
 START_TEST(acknowledged_spills_free_a_full_disk)
 {
-    BrokerRig *rig =
-        broker_rig_new("routing=queue when_full=spill buffer_size=1");
+    BrokerRig *rig = broker_rig_new(
+        "routing=queue durable=no when_full=spill buffer_size=1");
 
     broker_rig_do(rig, PUB "A; " PUB "B; wait 50; full; " PUB "C; wait 500");
     ck_assert_int_gt(g_tree_nnodes(rig->files), 0);
@@ -295,9 +296,9 @@ static const struct {
      "restart; " PUB "CD sequence=3; " GROUP,
      "1 DUPLICATE 1; 1 synced 1; 3 t@3 D", 1},
     {DURABLE, PUB "AB; hold; " PURGE "; restart; release", GROUP, "", 1},
-    {"routing=queue when_full=spill buffer_size=1", PUB "A; " PUB "B; wait 50",
+    {"routing=queue durable=no when_full=spill buffer_size=1", PUB "A; " PUB "B; wait 50",
      PURGE "; wait 500; " PUB "C; " GROUP, "9 OK; 1 received 1; 3 t@2 C", 0},
-    {"routing=queue buffer_size=1", PUB "A; " PUB "B", PURGE "; " GROUP,
+    {"routing=queue durable=no buffer_size=1", PUB "A; " PUB "B", PURGE "; " GROUP,
      "9 OK; 1 received 1; 1 resumed; 3 t@1 B", 0},
     {DURABLE, GROUP "; " PUB "A", DROP "; 9 drop topic=u",
      "9 IN_USE; 9 NOT_FOUND", 1},

@@ -735,7 +735,7 @@ START_TEST(test_too_many)
         ck_assert(control_get_reply(slice_of_wire(&wire), &fx, 1, &count, &more,
                                     &error) == (extra == 0));
     }
-    ck_assert_str_eq(error.text, "effect 65537 (timer): too many effects");
+    ck_assert_str_eq(error.text, "effect 4194305 (timer): too many effects");
     effects_clear(&fx);
     wire_clear(&wire);
 }

@@ -68,6 +68,7 @@ write_config(LiveCluster *cluster, unsigned node, const uint16_t *ports,
     g_autofree char *clients = address(cluster, ports, tcp, node, "client");
 
     g_string_printf(text,
+                    "founding = auto\n"
                     "self = %u\nprogram = raft-kv\ndata = %s\n"
                     "listen.clients = %s\n%s",
                     node, data, clients, extra);

@@ -12,7 +12,8 @@ kv() {
 }
 
 # configure NODE [EDIT]: writes its file, with $peers peer lines. EDIT changes it,
-# with sed.
+# with sed. Only the program cluster waits for --found, unless EDIT has a line
+# or a comment `founding`.
 configure() {
     {
         printf '%s\n' "self = $1" 'program = raft-kv' "data = data$1" \
@@ -20,6 +21,7 @@ configure() {
             'config.snapshot_threshold = 100' 'config.snapshot_trailing = 10'
         seq "$peers" | sed 's/.*/peer.& = unix:peer&/'
     } | sed "${2:-}" >"conf$1"
+    grep -q '^founding =\|^# founding\|^program = cluster' "conf$1" || echo 'founding = auto' >>"conf$1"
 }
 
 # start NODE [EDIT]: configures and starts it.
@@ -35,7 +37,7 @@ start() {
 # tests/nodes/NAME.so.
 module() {
     printf '%s\n' 'self = 1' "program = $build/tests/nodes/$1.so" \
-        'data = data1' 'peer.1 = unix:peer1' >conf1
+        'data = data1' 'peer.1 = unix:peer1' 'founding = auto' >conf1
     shift
     printf '%s\n' "$@" >>conf1
 }

@@ -159,7 +159,7 @@ start(int io_threads, Fault with, gint at)
         g_autofree char *text = g_strdup_printf(
             "self = 1\nprogram = raft-kv\ndata = %s/data\nio_threads = %d\n"
             "peer.1 = unix:%s/peer\nlisten.clients = unix:%s/client\n"
-            "founding_wait = 0 s\n"
+            "founding = auto\nfounding_wait = 0 s\n"
             "config.election_timeout = 5..10 ms\nconfig.heartbeat = 1 ms\n",
             directory, io_threads, directory, directory);
         LiveConfig *config = live_config_parse("test", text, NULL);

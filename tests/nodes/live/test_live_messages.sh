@@ -40,14 +40,14 @@ has 1 'Z","level":"info","program":"talker","node":1,"message":"'"$rest=queue\"}
 module live/talker 'config.bad.*.key = 1' 'log_format = json'
 task 1 254
 cat stderr >>log1
-has 1 '"message":"conf1:5: config.bad.*.key: is refused"'
+has 1 '"message":"conf1:6: config.bad.*.key: is refused"'
 while read -r line; do
     printf '%s\n' "$line" >stdout
     json time level program node message
 done <log1
 module live/talker 'log_format = xml'
 task 1 254
-complains "seedbed-node: conf1:5: log_format: found 'xml', expected text or json"
+complains "seedbed-node: conf1:6: log_format: found 'xml', expected text or json"
 for program in script node.lua; do
     module live/talker
     sed -i "s/^program = .*/program = $program/" conf1

@@ -27,6 +27,7 @@ config() {
     cat >node.conf <<CONFIG
 self = 1
 program = raft-kv
+founding = auto
 peer.1 = unix:peer
 CONFIG
     cat >>node.conf
@@ -57,7 +58,7 @@ reload 'read node.conf again: 1 setting changed'
 cp node.conf small.conf
 seq -f '# %g' 100000 >>node.conf
 echo 'io_threads = 3' >>node.conf
-reload 'kept all settings: node\.conf:100007: io_threads: .*'
+reload 'kept all settings: node\.conf:100008: io_threads: .*'
 sed -i '$d' node.conf
 kill -HUP $node
 sed -i 's/45 ms/44 ms/' node.conf
@@ -82,9 +83,9 @@ CONFIG
 reload 'read node\.conf again: 2 settings changed; these keep their value until a restart: data peer\.2 config\.segment_size'
 reload 'probe config 0 1'     # log_probes is on
 echo 'config.heartbeat = 1 h' >>node.conf
-reload 'kept all settings: node\.conf:10: config\.heartbeat: found the key twice, expected it once'
+reload 'kept all settings: node\.conf:11: config\.heartbeat: found the key twice, expected it once'
 sed -i '$d; s/40 ms/900 ms/; s/log_probes = yes/log_probes = no/' node.conf
-reload 'kept all settings: node\.conf:8: config\.heartbeat: more than half of the least election_timeout'
+reload 'kept all settings: node\.conf:9: config\.heartbeat: more than half of the least election_timeout'
 sed -i 's/900 ms/40 ms/; s/= no/= yes/' node.conf
 reload 'probe config 0 1'     # and still is
 rm node.conf

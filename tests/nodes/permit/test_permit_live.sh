@@ -251,7 +251,7 @@ expect 0 tool call experiments.assignments '{"node": "a"}'
 audited 0 experiments
 ! grep warning log1 || fail "it warns of a safe file"
 reload 'listen.http = tcp:127.0.0.1:0'
-logs 1 'every client may do everything'
+logs 1 'no permit line is left'
 logs 1 'warning: every user of this machine .* can administer this node'
 stop 1
 
@@ -261,6 +261,13 @@ denied kv transfer 1
 stop 1
 begin echo
 reload 'permit = anyone all'
+logs 1 'took new rules'
+reload 'permit = anyone read'
 logs 1 'kept all settings: .* does not check permissions'
 stop 1
 task 1 254
+# The refusal comes before the node opens an address.
+write 'listen.clients = tcp:192.0.2.1:7400'
+task 1 254
+complains "seedbed-node: conf1: permit: the program echo serves anyone who reaches \
+tcp:192.0.2.1:7400; add 'permit = anyone all', or use tls.ca"

@@ -110,7 +110,7 @@ test_warnings(void)
         g_test_trap_assert_stderr_unmatched("*.1:1 *");
         g_test_trap_assert_stderr_unmatched("*.1:2 *");
         g_test_trap_assert_stderr(
-            "*warning: anyone who reaches tcp:0.0.0.0:4 can administer this "
+            "*warning: every user of * tcp:0.0.0.0:4 can administer this "
             "node and run tasks without authentication*"
             "every user of this machine *:5 can run tasks*:6 can administer*");
         return;

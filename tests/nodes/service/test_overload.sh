@@ -61,3 +61,22 @@ expect 0 "$seedbed" sweep "$scenarios/raft-saturated.yaml" --no-out --seeds 1..2
     --set clients.0.count=100 --set clients.0.rate=7/s \
     --set 'faults.timed=[{at: 2 s, kind: disk-slow, nodes: all, amount: 500 ms, for: 4 s}]' \
     --set 'expect.criteria=[operations_ok >= 5000]'
+
+# A follower returns behind a link that has room for 2.4 times the load. It catches up
+# from the log, or after one Raft snapshot.
+cat >"$folder/narrow.yaml" <<'END'
+duration: 100 s
+nodes: {count: 3, program: raft-kv}
+network: {links: delay 1ms 200us, rules: [{from: all, to: n3, netem: rate 4mbit}]}
+clients: [{rate: 50/s, start: 1 s, mix: {write: 1}, value_size: 4 KiB, keys: 1500}]
+faults: {timed: [{at: 100 ms, kind: kill, nodes: n3, for: 40 s}]}
+expect: {criteria: [converged]}
+END
+expect 0 "$seedbed" run "$folder/narrow.yaml" --no-out --set duration=80s
+expect 0 "$seedbed" run "$folder/narrow.yaml" --no-out \
+    --set 'nodes.config={snapshot_threshold: 250, snapshot_trailing: 50}'
+
+# One step of a flooded leader applies tens of thousands of requests.
+expect 0 "$seedbed" run "$folder/narrow.yaml" --no-out --set duration=1150ms --set faults=null \
+    --set network=null --set 'expect={safety: true}' \
+    --set 'clients=[{count: 20, start: 1 s, rate: 100000/s, keys: 10000, mix: {write: 1}}]'

@@ -52,7 +52,7 @@ await() {
 
 start() {
     for n in 1 2 3; do
-        printf '%s\n' "self = $n" "program = ./team.so" "data = data$n" \
+        printf '%s\n' "self = $n" "program = ./team.so" "data = data$n" 'founding = auto' \
             "peer.1 = unix:$work/peer1" "peer.2 = unix:$work/peer2" \
             "peer.3 = unix:$work/peer3" "listen.clients = unix:$work/client$n" \
             "config.snapshot_threshold = 3" "config.witnesses = 3" >$n.conf

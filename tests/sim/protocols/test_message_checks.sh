@@ -133,7 +133,7 @@ queue 0 nodes.config.routing=fanout clients.1.stop=5s "$latency"
 says_not 'nobody publishes|were refused'
 
 # A crash destroys the messages of a queue that has no group yet.
-queue 1 'nodes.config={routing: queue}' clients.1.start=4s 'expect={criteria: [broker-lost <= 0]}' \
+queue 1 'nodes.config={routing: queue, durable: no}' clients.1.start=4s 'expect={criteria: [broker-lost <= 0]}' \
     clients.0.config.messages=10 'faults.timed=[{at: 3 s, kind: crash, nodes: n1, for: 10 ms}]'
 says 'lost a backlog of 10 '
 
@@ -148,7 +148,7 @@ lost() {
 crash='faults.timed=[{at: 1950 ms, kind: crash, nodes: n1, for: 10 ms}]'
 slow='clients.1.config={topics: orders, processing: 100 ms, prefetch: 1}'
 for group in '' ', group: kitchen'; do
-    for routing in queue fanout; do
+    for routing in 'queue, durable: no' fanout; do
         lost '[78][0-9] in all; the topic is not durable' "$crash" "${slow%?}$group}" \
             "nodes.config={routing: $routing}"
     done
@@ -156,12 +156,13 @@ done
 lost '[0-9]+ in all; the topic' "$crash" nodes.config.durable=no clients.0.stop=4s clients.1.start=3s
 lost '[0-9]+ in all \(' "$crash" clients.0.config.level=received disk.sync=100ms \
     nodes.config.connection_timeout=1s
-lost '[0-9]+ in all' "$slow" 'nodes.config={routing: queue, buffer_size: 8, when_full: drop_oldest}'
+lost '[0-9]+ in all' "$slow" 'nodes.config={routing: queue, durable: no, buffer_size: 8, when_full: drop_oldest}'
 queue 0 "$crash" clients.0.stop=1s nodes.config.durable=no expect.drained_allows_loss=false \
     'expect.may_idle=[faults.timed.0]'
 # Without the key, only a topic whose durability the scenario has chosen may lose.
-queue 1 "$crash" "$slow" 'nodes.config={routing: queue, topic.other.durable: no}'
+queue 1 "$crash" "$slow" clients.1.config.group=g 'nodes.config={topic.other.durable: no}'
 says 'confirmed but lost'
+queue 0 "$crash" "$slow" 'nodes.config={routing: queue}' 'expect={criteria: [broker-lost <= 0]}'
 queue 0 "$crash" "$slow" 'nodes.config={routing: queue, topic.orders.durable: no}'
 queue 0 "$crash" "$slow" 'nodes.config={routing: queue, "topic.*.durable": no}'
 queue 0 "$crash" "$slow" 'nodes.config={routing: queue, durable: no}'

@@ -99,7 +99,7 @@ for pair in no=0 yes=7; do
 done
 says_not 'not durable'
 ten 2 'end-to-end.max <= 9 s' --set $consumer.messages=3 \
-    --set 'nodes.config={topic.tt.durable: "yes", topic.t.routing: queue}' \
+    --set 'nodes.config={topic.tt.durable: "yes", topic.t.routing: queue, durable: no}' \
     --set 'expect.may_idle=[nodes.config.topic.tt]' \
     --set 'faults.timed=[{at: 3 s, kind: crash, nodes: n1, for: 1 s}]'
 says '7 confirmed but never taken \(7 in t\)'

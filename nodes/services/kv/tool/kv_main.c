@@ -46,6 +46,8 @@ static const char help[] =
     "still\n"
     "                            happens at most once\n"
     "  --absent                  cas: write only if the key does not exist\n"
+    "  --force                   remove, replace: even if that stops the "
+    "cluster\n"
     "  --json                    print one JSON object\n"
     "  --clients N               bench: number of parallel requests (1)\n"
     "  --ops N                   bench: total number of requests (1000)\n"
@@ -72,6 +74,7 @@ typedef struct Options {
     unsigned timeout_ms;
     gboolean session;
     gboolean absent;
+    gboolean force;
     gboolean json;
     gboolean help;
     gboolean version;
@@ -144,6 +147,7 @@ run(int argc, char **argv)
         {"timeout", 0, 0, G_OPTION_ARG_FILENAME, &timeout, NULL, NULL},
         {"session", 0, 0, G_OPTION_ARG_NONE, &options.session, NULL, NULL},
         {"absent", 0, 0, G_OPTION_ARG_NONE, &options.absent, NULL, NULL},
+        {"force", 0, 0, G_OPTION_ARG_NONE, &options.force, NULL, NULL},
         {"json", 0, 0, G_OPTION_ARG_NONE, &options.json, NULL, NULL},
         {"help", 0, 0, G_OPTION_ARG_NONE, &options.help, NULL, NULL},
         {"version", 0, 0, G_OPTION_ARG_NONE, &options.version, NULL, NULL},
@@ -180,7 +184,9 @@ run(int argc, char **argv)
 
     if (unused != NULL) {
         return usage_error("%s: found %s, which is for %s", words[0], unused,
-                           strcmp(unused, "--absent") == 0    ? "cas"
+                           strcmp(unused, "--absent") == 0 ? "cas"
+                           : strcmp(unused, "--force") == 0
+                               ? "remove and replace"
                            : strcmp(unused, "--session") == 0 ? "writes"
                                                               : "bench");
     }
@@ -209,6 +215,10 @@ unused_option(const Options *options, const char *verb)
 {
     if (options->absent && strcmp(verb, "cas") != 0) {
         return "--absent";
+    }
+    if (options->force && strcmp(verb, "remove") != 0 &&
+        strcmp(verb, "replace") != 0) {
+        return "--force";
     }
     if (options->session &&
         (strcmp(verb, "get") == 0 || kv_members_knows(verb))) {
@@ -364,8 +374,8 @@ run_members(const Options *options, char **words)
     if (client == NULL) {
         return usage_error("%s", error->message);
     }
-    valid = kv_members_run(client, words, options->json, options->timeout_ms,
-                           &outcome);
+    valid = kv_members_run(client, words, options->force, options->json,
+                           options->timeout_ms, &outcome);
     kv_client_free(client);
     return valid ? exit_code(outcome)
                  : usage_error("%s: expected the numbers of nodes", words[0]);

@@ -291,8 +291,8 @@ await(KvClient *client, const ServiceAdminister *wanted, gint64 until,
 }
 
 bool
-kv_members_run(KvClient *client, char **words, bool json, unsigned timeout_ms,
-               KvOutcome *outcome)
+kv_members_run(KvClient *client, char **words, bool force, bool json,
+               unsigned timeout_ms, KvOutcome *outcome)
 {
     gint64 until = g_get_monotonic_time() + (gint64)timeout_ms * 1000;
     ServiceAdminister wanted;
@@ -301,6 +301,7 @@ kv_members_run(KvClient *client, char **words, bool json, unsigned timeout_ms,
     if (!parse(words, &wanted)) {
         return false;
     }
+    wanted.force = force;
     *outcome = request(client, &wanted, until, &answer);
     if (*outcome == KV_UNAVAILABLE || *outcome == KV_INVALID ||
         *outcome == KV_DENIED) {

@@ -10,7 +10,7 @@ bool kv_members_knows(const char *verb);
 /* Carries out the command @words with @client. Waits until a change is
  * complete. Prints the result, or an error. Returns true if @words are a valid
  * command; then its outcome is in @outcome. */
-bool kv_members_run(KvClient *client, char **words, bool json,
+bool kv_members_run(KvClient *client, char **words, bool force, bool json,
                     unsigned timeout_ms, KvOutcome *outcome);
 
 #endif

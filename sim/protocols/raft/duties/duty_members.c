@@ -103,6 +103,19 @@ may_change(const DutyChanges *changes, const DutyLeader *leader,
            commit >= MAX(members->index, leader->term_index);
 }
 
+/* A leader may put a removal off while it does not hear the other voters. */
+static bool
+puts_off(const DutyStep *step, const ServiceAdminister *ask)
+{
+    DUTY_EACH (const DutyReply, reply, step->replies) {
+        if (ask->remove != 0 && !ask->force && reply->service.id == ask->id &&
+            reply->service.status == SERVICE_BUSY) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Returns the status that a leader owes to @ask. */
 static ServiceStatus
 decide(DutyChanges *changes, const DutyLeader *leader, const DutyStep *step,
@@ -118,7 +131,7 @@ decide(DutyChanges *changes, const DutyLeader *leader, const DutyStep *step,
         return SERVICE_OK;
     }
     if (!may_change(changes, leader, members, step->before.commit) ||
-        (!hands && !step->before.founded)) {
+        (!hands && (!step->before.founded || puts_off(step, ask)))) {
         return SERVICE_BUSY;
     }
     return (hands ? hand_over(changes, leader, step, ask->to)

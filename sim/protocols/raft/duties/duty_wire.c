@@ -90,8 +90,8 @@ duty_wire_administers(DutyRequest *request)
     }
     ask = outer->administer;
     request->ask = (ServiceAdminister){
-        ask->id, (ServiceVerb)ask->verb, ask->add, ask->remove, ask->learns,
-        ask->to, ask->committed};
+        ask->id, (ServiceVerb)ask->verb, ask->add,  ask->remove, ask->learns,
+        ask->to, ask->committed,         ask->force};
     request->service.id = ask->id;
     request->administers = true;
     seedbed__service__administer__free_unpacked(outer, NULL);

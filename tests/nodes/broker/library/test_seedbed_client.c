@@ -53,6 +53,7 @@ start(unsigned node, unsigned count, const char *extra)
 
     g_assert(file != NULL);
     fprintf(file,
+            "founding = auto\n"
             "self = %u\nprogram = broker\ndata = data%u\nlisten.clients = "
             "unix:%s/%u\n"
             "config.topic.jobs.durable = yes\nconfig.topic.jobs.routing = "

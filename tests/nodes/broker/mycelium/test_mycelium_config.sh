@@ -17,6 +17,7 @@ config.topic.signals.routing = fanout
 config.topic.signals.buffer_size = 50000
 config.topic.signals.max_message_size = 32768
 config.topic.execution.routing = queue
+config.topic.execution.durable = no
 config.topic.execution.buffer_size = 25000
 config.topic.execution.max_message_size = 16384
 # performance.worker_threads has no effect
@@ -156,7 +157,8 @@ bind_address = "7400"|3: server.bind_address: found '7400', expected a numeric
 [[topics]]\nname = "a"\nbuffer_size = 9\n[[topics]]\nname = "a"|7: topics.name: found 'a', expected a name
 [[topics]]\nname = "a"\nrouting = "Ring"|5: topics.a.routing: found
 [[topics]]\nname = "a"\ncolour = 1|5: topics.a.colour: found an unknown key
-[[topics]]\nname = "a"\ndurable = true|5: topics.a.durable: durable topics need
+[[topics]]\nname = "a"\ndurable = true| node.data: missing; durable topics need
+[[topics]]\nname = "a"\nrouting = "Queue"| node.data: missing; durable topics need
 [broker]\ncolour = 1|4: broker.colour: found an unknown key
 [node]\nlog_format = "xml"|4: node.log_format: found 'xml'
 [node]\ndata = "a\\nself = 2"|4: node.data: found 'a?self = 2'

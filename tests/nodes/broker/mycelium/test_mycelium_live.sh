@@ -49,6 +49,7 @@ for example in broker.toml broker.yaml; do
     stop 1
 done
 
+sed -i '/^durable = false/d' broker.toml
 printf '%s\n' '[broker]' 'durable = true' '[node]' 'data = "data"' \
     'log_format = "json"' >>broker.toml
 serve broker.toml MYCELIUM_NODE__LISTEN__HTTP=unix:http.sock

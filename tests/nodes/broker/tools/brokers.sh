@@ -15,7 +15,7 @@ start() {
     node=$1
     shift
     printf '%s\n' "self = $node" 'program = broker' "data = data$node" \
-        'peer.1 = unix:peer1' "$@" >"$node.conf"
+        'peer.1 = unix:peer1' "$@" 'founding = auto' >"$node.conf"
     seedbed-node --config "$node.conf" 2>"$node.log" &
     pids="$pids $!"
 }

@@ -52,7 +52,7 @@ for command in 'pub t m' 'sub t' 'sub t --delete-group g'; do
 done
 
 start 1 'listen.clients = unix:broker' 'config.routing = queue' \
-    'config.topic.orders.durable = yes' 'config.topic.tiny.buffer_size = 1' \
+    'config.topic.once.durable = no' 'config.topic.tiny.buffer_size = 1' \
     'config.topic.import.buffer_size = 10' 'config.topic.import.when_full = reject' \
     'config.topic.short.max_message_size = 64' \
     'config.topic.slow.*.ack_timeout = 1500 ms' \
@@ -109,6 +109,13 @@ for size in 1 70000; do
     seq $count | cmp - slow
     [ ! -s notes ] || fail "a notice for a slow reader: $(cat notes)"
 done
+
+# What the reader of a pipe has not taken stays in the queue.
+pub -q left '{{Count}}' -n 100
+sub left --wait 20s 2>notes | { sleep 1; read -r _; }
+sub left --wait 20s 2>notes | head -n 2 >taken
+expect 0 sub left -n 97 --raw
+seq 4 100 | cmp - stdout
 
 # The notice of missed messages names the topic.
 pub -q lossy.a m

@@ -36,7 +36,16 @@ allows 200 403 'permit = anyone monitor'
 allows 403 403 'permit = user:0 all'
 if [ -n "${BANK_TEST_ADDRESS:-}" ]; then
     host=$BANK_TEST_ADDRESS
-    allows 200 403
+    allows 403 403
     allows 200 200 'permit = anyone read,write'
+    # The port for clients has the same rule.
+    set -- "$build/seedbed-call" --connect "tcp:$host:7400" --timeout 60s bank.account '{"name": "a"}'
+    serve 1 "listen.clients = tcp:$host:7400"
+    expect 3 "$@"
+    grep -q 'permission denied: beyond loopback, .* needs a permit line' stderr || fail "$(cat stderr)"
+    stop 1
+    serve 1 "listen.clients = tcp:$host:7400" 'permit = anyone read'
+    expect 0 "$@"
+    stop 1
 fi
 allows 200 401 'config.gateway_users = ann:secret:viewer' "$SECRET"

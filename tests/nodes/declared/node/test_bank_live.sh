@@ -23,7 +23,7 @@ fail() {
 
 start() {
     for n; do
-        printf '%s\n' "self = $n" "program = ./bank.so" "data = data$n" \
+        printf '%s\n' "self = $n" "program = ./bank.so" "data = data$n" 'founding = auto' \
             "peer.1 = unix:$work/peer1" "peer.2 = unix:$work/peer2" \
             "peer.3 = unix:$work/peer3" "listen.clients = unix:$work/client$n" \
             "config.snapshot_threshold = 8" "config.snapshot_trailing = 2" \

@@ -23,7 +23,7 @@ synced() {
 }
 
 # The new folders have durable names, also after --found.
-printf '%s\n' 'self = 1' 'program = raft-kv' 'data = a/b/c' \
+printf '%s\n' 'self = 1' 'program = raft-kv' 'data = a/b/c' 'founding = auto' \
     'peer.1 = unix:peer1' >1.conf
 (run 0 1 --found 2>1.log)
 synced '' /a /a/b /a/b/c/FOUND.NEW /a/b/c
@@ -77,7 +77,7 @@ fail_each ': ready$'
 
 # These nodes also store what they learn of each other.
 for n in 1 2; do
-    printf '%s\n' "self = $n" 'program = raft-kv' "data = data$n" \
+    printf '%s\n' "self = $n" 'program = raft-kv' "data = data$n" 'founding = auto' \
         'peer.1 = unix:peer1' 'peer.2 = unix:peer2' 'founding_wait = 0 s' \
         'config.election_timeout = 150..200 ms' >$n.conf
 done

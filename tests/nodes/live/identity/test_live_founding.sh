@@ -54,6 +54,6 @@ founds_nothing
 
 echo 'absent = 3' >>conf2
 expect 254 "$build/seedbed-node" --config conf2
-complains 'seedbed-node: conf2:10: absent: found 3, expected nodes with a peer line'
+complains 'seedbed-node: conf2:11: absent: found 3, expected nodes with a peer line'
 expect 254 "$build/seedbed-node" --unsafe-recover
 complains 'seedbed-node: --unsafe-recover: found 0 arguments, expected one configuration file; see seedbed-node --help'

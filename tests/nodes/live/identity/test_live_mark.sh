@@ -1,19 +1,11 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# With `founding = command`, only --found lets a cluster begin.
+# By default, only --found lets a cluster begin.
 # shellcheck disable=SC2034 # live_nodes.sh reads $peers
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
 . "$srcdir/tests/nodes/live/live_nodes.sh"
-command='$a founding = command\nfounding_wait = 0 s'
-
-# It is the default of the program cluster.
-peers=1
-start 1 's/raft-kv/cluster/; $a founding_wait = 0 s'
-no_leader
-logs 1 'if the cluster is new, use --found'
-stop 1
-rm -r data1
+command='$a # founding\nfounding_wait = 0 s'
 
 # Each founder needs the mark, before its start or later.
 peers=2
@@ -24,6 +16,7 @@ task 1 0 --found
 start 1 "$command"
 start 2 "$command"
 no_leader
+logs 2 'if the cluster is new, use --found'
 logs 1 'needs --found on node 2$'
 task 2 0 --found
 expect 0 kv --session put colour green
@@ -32,17 +25,15 @@ logs 1 'belongs to cluster'
 task 1 254 --found
 complains 'seedbed-node: conf1: the folder data1 already belongs to a cluster; start the node without --found'
 
-# A founder without the key is warned when the cluster grows.
+# A node with its data needs no mark.
 stop 2
-start 2
+start 2 "$command"
 peers=3
 start 3 '$a config.founders = 2'
 task 3 254 --found
 complains 'seedbed-node: conf3: node 3 is not a founder; start it without --found'
 expect 0 kv add 3
 logs 3 'belongs to cluster'
-logs 2 "add 'founding = command' to conf2: .* node 3"
-! grep "add 'founding" log1 log3 || fail 'a needless warning'
 
 stop 1 2 3
 rm -r data1 data2
@@ -75,6 +66,6 @@ start 2 "$command"
 no_leader
 
 task 1 254 --fond
-echo 'founding = yes' >>conf3
+sed -i 's/^founding = .*/founding = yes/' conf3
 task 3 254
 complains "seedbed-node: conf3:12: founding: found 'yes', expected command or auto"

@@ -8,7 +8,7 @@ cd "$folder"
 
 # config SELF COUNT
 config() {
-    printf '%s\n' "self = $1" 'program = raft-kv' 'data = data'
+    printf '%s\n' "self = $1" 'program = raft-kv' 'data = data' 'founding = auto'
     for peer in $(seq "$2"); do
         echo "peer.$peer = unix:peer$peer"
     done
@@ -72,4 +72,4 @@ grep -q 'found 3 founders, but the folder data was made with 2.* empty the folde
 # A witness needs a peer line.
 echo 'config.witnesses = 9' >>node.conf
 expect 254 timeout 30 "$build/seedbed-node" --config node.conf
-complains 'seedbed-node: node.conf:7: config.witnesses: found 9, expected nodes with a peer line'
+complains 'seedbed-node: node.conf:8: config.witnesses: found 9, expected nodes with a peer line'

@@ -11,7 +11,7 @@ trap 'kill -9 $node 2>/dev/null || true; rm -rf "$folder"' EXIT
 # start THREADS
 start() {
     rm -rf data
-    printf '%s\n' 'self = 1' 'program = raft-kv' 'data = data' \
+    printf '%s\n' 'self = 1' 'program = raft-kv' 'data = data' 'founding = auto' \
         'peer.1 = unix:peer' 'listen.clients = unix:client' \
         "io_threads = $1" >node.conf
     "$build/seedbed-node" --config node.conf 2>log &

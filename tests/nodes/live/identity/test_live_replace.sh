@@ -10,7 +10,7 @@ nodes=
 trap 'kill -9 $nodes 2>/dev/null || true; rm -rf "$folder"' EXIT
 for n in 1 2 3 4; do
     {
-        printf 'self = %s\nprogram = raft-kv\ndata = data%s\n' "$n" "$n"
+        printf 'self = %s\nprogram = raft-kv\ndata = data%s\nfounding = auto\n' "$n" "$n"
         for peer in 1 2 3 4; do
             echo "peer.$peer = unix:peer$peer"
         done
@@ -87,4 +87,11 @@ expect 254 kv add four
 complains 'seedbed-kv: add: expected the numbers of nodes; see seedbed-kv --help'
 
 # Node 2 is dead, so the members 2 and 3 cannot commit that node 4 has left.
-soon expect 2 kv --timeout 1500 remove 4
+needs_force() {
+    expect 3 kv --timeout 1500 remove 4
+    grep -q 'not done: node 2 does not answer, .* or use --force$' stderr || fail "$(cat stderr)"
+}
+soon needs_force
+expect 0 kv --session put still 1
+expect 254 kv --force add 1
+soon expect 2 kv --timeout 1500 --force remove 4

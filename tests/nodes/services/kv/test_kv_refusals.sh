@@ -9,6 +9,7 @@ cd "$folder"
 cat >node.conf <<CONFIG
 self = 1
 program = raft-kv
+founding = auto
 data = data
 peer.1 = unix:peer
 listen.clients = unix:client
