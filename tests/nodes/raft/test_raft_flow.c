@@ -65,6 +65,20 @@ START_TEST(follows_the_link)
 }
 END_TEST
 
+/* A link can get shorter while it is never empty. */
+START_TEST(takes_a_shorter_round_trip_at_once)
+{
+    RaftFlow flow = {};
+
+    raft_flow_send(&flow, 100, 0);
+    raft_flow_send(&flow, DATAGRAM_MAX, 0);
+    raft_flow_answer(&flow, 100, SIM_S);
+    raft_flow_send(&flow, DATAGRAM_MAX, SIM_S);
+    raft_flow_answer(&flow, flow.sent, SIM_S + SIM_MS);
+    ck_assert_uint_eq(flow.held, flow.sent - 100);
+}
+END_TEST
+
 int
 main()
 {
@@ -75,6 +89,7 @@ main()
 
     tcase_set_timeout(tcase, 60);
     tcase_add_loop_test(tcase, follows_the_link, 0, G_N_ELEMENTS(links));
+    tcase_add_test(tcase, takes_a_shorter_round_trip_at_once);
     suite_add_tcase(suite, tcase);
     srunner_run_all(runner, CK_NORMAL);
     failed = srunner_ntests_failed(runner);
