@@ -210,7 +210,7 @@ check(Permits *shown, const PermitRequest *request, bool allowed)
 
     if (allowed && conn == NULL) {
         /* It is this node, a peer, or a client that has just been reset. */
-        allowed = permits->rules == NULL || !link_is_stream(link) ||
+        allowed = !link_is_stream(link) ||
                   g_hash_table_contains(permits->net->streams, &link);
     } else if (allowed && request->user == NULL) {
         stranger = permits->rules == NULL && !is_trusted(conn);
