@@ -257,6 +257,11 @@ typedef enum ProbeScript {
     PROBE_SCRIPT_ADD = 4,      /* an increase and the name of a metric */
     /* The first wait of a client's receive() has timed out. */
     PROBE_SCRIPT_UNANSWERED = 5,
+    /* The number of a check or fault that runs for the first time. */
+    PROBE_SCRIPT_MARK = 6,
+    /* The first answer of HTTP or Redis that is a success (1), and the first refusal
+     * before it (0). The payload describes a refusal. */
+    PROBE_SCRIPT_ANSWER = 7,
 } ProbeScript;
 
 /* Within one incarnation, a view of a member changes only in this order. */

@@ -12,6 +12,7 @@
 #ifndef SEEDBED_SANDBOX_H
 #define SEEDBED_SANDBOX_H
 
+#include <glib.h>
 #include <lauxlib.h>
 #include <lua.h>
 
@@ -45,6 +46,16 @@ bool sandbox_load(lua_State *lua, Slice text, const char *name,
 /* Returns the source @text without comments and white space, for comparisons.
  * The caller owns it. */
 char *sandbox_bare_code(const char *text);
+
+typedef struct SandboxWord {
+    const char *text; /* a name, a string or one character, within its source */
+    size_t size;
+    unsigned line;
+} SandboxWord;
+
+/* Returns the SandboxWords of the source @text, without its comments. One empty
+ * word comes before them, and two follow. The caller owns the array. */
+GArray *sandbox_words(const char *text, unsigned first_line);
 
 /* Gives all code that is loaded or offered from now on a copy of the globals,
  * so that it cannot change those of the code before. Call it once. */

@@ -105,6 +105,27 @@ sandbox_bare_code(const char *text)
     return g_string_free(code, FALSE);
 }
 
+GArray *
+sandbox_words(const char *text, unsigned first_line)
+{
+    const char *end = strchr(text, '\0');
+    GArray *words =
+        g_array_set_size(g_array_new(FALSE, TRUE, sizeof(SandboxWord)), 1);
+
+    for (const char *at = text; at < end;) {
+        const char *next = skip_token(at, end);
+        SandboxWord word = {at, (size_t)(next - at), first_line};
+
+        if (!g_ascii_isspace(*at) && !g_str_has_prefix(at, "--")) {
+            g_array_append_val(words, word);
+        }
+        for (; at < next; at++) {
+            first_line += *at == '\n';
+        }
+    }
+    return g_array_set_size(words, words->len + 2);
+}
+
 /* Appends @text to @out, with each ^ as sandbox_math.c needs it. Stops at a
  * name that is refused, and returns the reason. */
 static const char *

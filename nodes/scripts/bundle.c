@@ -118,8 +118,11 @@ bundle_check(const char *bundle)
 }
 
 void
-bundle_load(lua_State *lua, const GPtrArray *parts)
+bundle_load(lua_State *lua, const GPtrArray *parts, const char *text)
 {
+    BundlePart script = *(const BundlePart *)parts->pdata[0];
+
+    script.text = (char *)text;
     sandbox_copy_globals(lua);
     for (unsigned i = 1; i < parts->len; i++) {
         const BundlePart *part = parts->pdata[i];
@@ -127,7 +130,7 @@ bundle_load(lua_State *lua, const GPtrArray *parts)
         sandbox_offer_text(lua, part->module, slice_text(part->text),
                            part->file);
     }
-    compile(lua, parts->pdata[0]);
+    compile(lua, &script);
 }
 
 char *

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 libnodes_a_SOURCES += %D%/bundle.c %D%/bundle.h %D%/maelstrom_wire.h
+libnodes_a_SOURCES += %D%/script_marks.c %D%/script_marks.h
 libnodes_a_SOURCES += %D%/runtime.c %D%/runtime.h %D%/runtime_private.h
 libnodes_a_SOURCES += %D%/runtime_core.c %D%/runtime_tasks.c
 libnodes_a_SOURCES += %D%/script_error.c %D%/script_error.h

@@ -160,6 +160,17 @@ local function after_first_wait(message, ...)
   return message, ...
 end
 
+-- Nor was a client whose requests are all refused. `refusal` is nil for a success.
+local answered = {}
+
+function core.answered(refusal)
+  local value = refusal and 0 or 1
+  if core.self > last_node and not answered[1] and not answered[value] then
+    answered[value] = true
+    core.probe("script", refusal or "", value, core.ANSWER)
+  end
+end
+
 function receive(limit, channel)
   local inbox = inbox_of(key_of(channel))
   local oldest = inbox[inbox.first]

@@ -8,6 +8,7 @@
 #include "nodes/member.h"
 #include "nodes/ports.h"
 #include "nodes/scripts/runtime_private.h"
+#include "nodes/scripts/script_marks.h"
 
 #define ERROR_MAX 4000u /* bytes of a message */
 
@@ -279,6 +280,28 @@ run_text(lua_State *lua, const unsigned char *text, size_t size,
     lua_call(lua, 0, 0);
 }
 
+static bool
+state_mark(lua_State *lua, unsigned number)
+{
+    Runtime *runtime = runtime_of(lua);
+
+    if (runtime->fx != NULL) {
+        runtime_state(runtime, PROBE_SCRIPT_MARK, number, "");
+    }
+    return runtime->fx != NULL;
+}
+
+static ScriptRole
+role_of(const NodeSetup *setup)
+{
+    for (unsigned i = 0; i < setup->group_count; i++) {
+        if (setup->groups[i].clients && setup->self >= setup->groups[i].first) {
+            return SCRIPT_ROLE_CLIENT;
+        }
+    }
+    return SCRIPT_ROLE_NODE;
+}
+
 static void
 start_script(Runtime *runtime, lua_State *lua)
 {
@@ -293,7 +316,10 @@ start_script(Runtime *runtime, lua_State *lua)
     run_text(lua, network_text, sizeof(network_text),
              RUNTIME_FILES "network.lua");
     run_text(lua, files_text, sizeof(files_text), RUNTIME_FILES "files.lua");
-    bundle_load(lua, runtime->parts);
+    bundle_load(lua, runtime->parts,
+                script_marks_insert(lua, runtime->parts->pdata[0],
+                                    role_of(&runtime->setup), state_mark));
+    lua_remove(lua, -2);
     call_handler(lua, "start");
 }
 

@@ -514,6 +514,7 @@ runtime_core_open(lua_State *lua)
     set_number(lua, "HAPPENED", PROBE_SOMETIMES_HAPPENED);
     set_number(lua, "METRIC_SET", PROBE_SCRIPT_SET);
     set_number(lua, "METRIC_ADD", PROBE_SCRIPT_ADD);
+    set_number(lua, "ANSWER", PROBE_SCRIPT_ANSWER);
     set_number(lua, "UNANSWERED", PROBE_SCRIPT_UNANSWERED);
     lua_newtable(lua);
     for (unsigned i = 0; i < input->start.file_count; i++) {

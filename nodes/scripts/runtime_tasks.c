@@ -250,7 +250,9 @@ runtime_tasks_settle(Runtime *runtime)
             script_error_place(oldest->thread, runtime->parts, oldest->origin);
     }
     if (place.file != runtime->stated.file ||
-        place.line != runtime->stated.line) {
+        place.line != runtime->stated.line ||
+        (runtime->input->kind == INPUT_START &&
+         g_hash_table_size(runtime->tasks) == 0)) {
         runtime->stated = place;
         runtime_state(runtime,
                       oldest != NULL ? PROBE_SCRIPT_WAITS

@@ -11,6 +11,7 @@ typedef enum EvidenceNeed {
     EVIDENCE_MOST, /* a single run, and at least half the runs of a sweep */
     EVIDENCE_ONCE, /* a single run, and one run of a sweep */
     /* Seeds draw these, so only one run of a large sweep needs them. */
+    EVIDENCE_OFTEN, /* most seeds draw it several times */
     EVIDENCE_CHANCE,
     EVIDENCE_SWARM,
 } EvidenceNeed;
@@ -36,7 +37,10 @@ bool evidence_is_waived(const Expect *expect, const char *key);
 static inline unsigned
 evidence_runs(EvidenceNeed need)
 {
-    return need == EVIDENCE_SWARM ? 200 : need == EVIDENCE_CHANCE ? 10 : 1;
+    return need == EVIDENCE_SWARM    ? 200
+           : need == EVIDENCE_CHANCE ? 10
+           : need == EVIDENCE_OFTEN  ? 3
+                                     : 1;
 }
 
 /* Adds a lack, or replaces a weaker one with its key. If the list is full, the

@@ -368,14 +368,16 @@ has_connection(const World *world, const Cell *cell, const uint8_t *peers)
     return found;
 }
 
-/* A process is tested by its end or pause, even if it was idle. A step of the
+/* A process is tested by its end, or a pause of at least 1 ms, even if it was idle. A step of the
  * clock also tests that a program does not read it. No record shows a segment
  * or an acknowledgement that is only late. */
 bool
 world_account_meets(const World *world, const Active *active)
 {
     FaultKind kind = active->fault->kind;
-    bool process = fault_kind_is(kind, FAULT_DOWN) || kind == FAULT_PAUSE ||
+    bool process = fault_kind_is(kind, FAULT_DOWN) ||
+                   (kind == FAULT_PAUSE &&
+                    (active->fault->duration ?: SIM_NEVER) >= SIM_MS) ||
                    kind == FAULT_CLOCK_STEP;
     bool delays = kind == FAULT_LINK || kind == FAULT_CLOG;
 

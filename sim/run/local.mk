@@ -15,6 +15,7 @@ libsim_a_SOURCES += %D%/run_cost.c %D%/run_cost.h
 libsim_a_SOURCES += %D%/run_death.c %D%/run_death.h
 libsim_a_SOURCES += %D%/run_engine.c %D%/run_engine.h
 libsim_a_SOURCES += %D%/run_evidence.c %D%/run_evidence.h
+libsim_a_SOURCES += %D%/run_nodes.c %D%/run_nodes.h
 libsim_a_SOURCES += %D%/run_expect.c %D%/run_expect.h
 libsim_a_SOURCES += %D%/run_files.c %D%/run_files.h
 libsim_a_SOURCES += %D%/run_final_files.c

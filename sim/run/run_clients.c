@@ -7,15 +7,19 @@
 #include "nodes/quantity.h"
 #include "nodes/scripts/modules/script_operation.h"
 #include "sim/carriers/mailbox_words.h"
+#include "sim/companion/trace_words.h"
 #include "sim/engine/client_program.h"
 #include "sim/linearizability/linear_models.h"
 #include "sim/protocols/external/external_companion.h"
+#include "sim/util/mask.h"
 
 typedef struct Group {
     bool started, served;
     uint64_t asked, failed; /* operations; the others got no answer */
     bool waited;            /* for a connection, a name or a datagram */
     bool connected, sent, answered;
+    bool accepted;     /* an answer of HTTP or Redis was no refusal */
+    char refusal[160]; /* the first one of those, or "" */
     bool began[CLIENT_OPERATION_MAX + 1];    /* by operation */
     bool modelled[CLIENT_OPERATION_MAX + 1]; /* it has asked for a model */
 } Group;
@@ -76,6 +80,21 @@ observe_network(Group *own, const Record *record)
     }
 }
 
+static void
+note_answer(Group *own, const Effect *probe)
+{
+    Slice text = record_payload(probe);
+
+    own->accepted |= probe->probe.values[0] != 0;
+    if (!own->accepted && own->refusal[0] == '\0') {
+        g_autoptr(GString) line =
+            g_string_new("each request was refused, as with ");
+
+        trace_words_text(line, (const char *)text.data, text.size);
+        mask_copy(own->refusal, line->str, sizeof own->refusal);
+    }
+}
+
 void
 run_clients_observe(RunClients *clients, const Record *record)
 {
@@ -112,11 +131,14 @@ run_clients_observe(RunClients *clients, const Record *record)
     }
     /* The operations of load{} are in no history. */
     for (unsigned at = 0;
-         !own->served &&
+         !(own->served && own->accepted) &&
          (probe = record_next_probe(record, PROBE_BIT(SCRIPT), &at)) != NULL;) {
         own->asked += probe->probe.values[1] == SCRIPT_OPERATION_BEGUN;
-        own->served = probe->probe.values[1] == SCRIPT_OPERATION_TIME &&
-                      probe->probe.values[3] == CLIENT_OK;
+        own->served |= probe->probe.values[1] == SCRIPT_OPERATION_TIME &&
+                       probe->probe.values[3] == CLIENT_OK;
+        if (probe->probe.values[1] == PROBE_SCRIPT_ANSWER) {
+            note_answer(own, probe);
+        }
     }
 }
 
@@ -248,6 +270,9 @@ why_unserved(const ClientGroup *group, const Group *own, SimTime end,
 {
     bool scripted = is_scripted(group);
 
+    if (own->refusal[0] != '\0' && !own->accepted) {
+        return own->refusal;
+    }
     if (own->asked > 0) {
         return own->served ? NULL
                : own->failed > 0 && !impatient

@@ -67,9 +67,14 @@ why_impossible(const Scenario *scenario, FaultKind kind, const char *nodes,
 }
 
 static const char *
-why_idle(FaultKind kind)
+why_idle(const Fault *fault)
 {
-    return kind == FAULT_DISK_WIPE || kind == FAULT_DISK_LOST_SYNC
+    FaultKind kind = fault->kind;
+
+    return fault->duration > 0 && fault->duration < SIM_MS
+               ? "it lasts less than 1 ms; a time without a unit is in "
+                 "nanoseconds"
+           : kind == FAULT_DISK_WIPE || kind == FAULT_DISK_LOST_SYNC
                ? "it needs a later `crash` of its nodes"
            : fault_kind_is(kind, FAULT_DESTROYS)
                ? "no node used the damaged data; check `file`, and restart the "
@@ -198,7 +203,7 @@ judge_timed(const RunObserver *observer, const char *key, const WorldLine *line,
                     scenario->rate_count > 0 && !impossible ? EVIDENCE_CHANCE
                                                             : EVIDENCE_ONCE,
                     key, "%s made no difference: %s", name,
-                    impossible ?: why_idle(fault->kind));
+                    impossible ?: why_idle(fault));
     } else if (line->at > watched) {
         checks_lack(checks, EVIDENCE_ONCE, key,
                     "%s came after the clients' last request, so nothing "
@@ -242,18 +247,19 @@ judge_entry(const RunObserver *observer, const FaultRate *rate, unsigned index,
             return;
         }
     }
-    checks_lack(observer->checks,
-                impossible || (rare && rate->package == NULL) ? EVIDENCE_ONCE
-                                                              : EVIDENCE_CHANCE,
-                key, "%s%s%s%s made no difference: %s", key,
-                rate->package ? "" : " (",
-                rate->package ? "" : fault_kind_name(rate->kind),
-                rate->package ? "" : ")",
-                impossible
-                    ?: rare ? "it hardly ever comes in such a run; lower its "
-                              "`every`"
-                            : "it did not come, or hit nothing that the nodes "
-                              "use; check its keys, or take more seeds");
+    checks_lack(
+        observer->checks,
+        impossible || (rare && rate->package == NULL)     ? EVIDENCE_ONCE
+        : random_span(observer) / 3 >= rate->mean_between ? EVIDENCE_OFTEN
+                                                          : EVIDENCE_CHANCE,
+        key, "%s%s%s%s made no difference: %s", key, rate->package ? "" : " (",
+        rate->package ? "" : fault_kind_name(rate->kind),
+        rate->package ? "" : ")",
+        impossible
+            ?: rare ? "it hardly ever comes in such a run; lower its "
+                      "`every`"
+                    : "it did not come, or hit nothing that the nodes "
+                      "use; check its keys, or take more seeds");
 }
 
 /* No random fault has hit a node, or only one that was too @late. */
@@ -307,7 +313,7 @@ find_orders(const RunObserver *observer)
             checks_lack(observer->checks, EVIDENCE_ONCE, "faults.ordered",
                         "%s: the ordered %s made no difference: %s",
                         fault->ordered, fault_kind_name(fault->kind),
-                        why_idle(fault->kind));
+                        why_idle(fault));
         }
     }
 }
@@ -462,19 +468,8 @@ static void
 find_nodes(const RunObserver *observer, const RunResult *result)
 {
     const Scenario *scenario = observer->scenario;
-    Cell *const *cells = engine_cells(observer->engine)->cells;
 
-    for (NodeId id = 1; id <= scenario->node_count; id++) {
-        if (cells[id]->input_count == 0 &&
-            !scenario_node_group(scenario, id)->optional) {
-            g_autofree char *key = g_strdup_printf("nodes.n%u", id);
-
-            checks_lack(observer->checks, EVIDENCE_MOST, key,
-                        "node %u never ran; check its key `after`, and the "
-                        "faults that keep it down",
-                        id);
-        }
-    }
+    run_nodes_find_idle(observer->node_parts, observer->checks);
     /* Linux programs tell of their pattern log.leader instead. */
     if (run_metric(result, METRIC(elections)) == 0 &&
         run_metric(result, METRIC(operations_ok)) == 0 &&

@@ -97,6 +97,7 @@ run_observer_see(void *user, const Record *record)
             observer->last_fault_at = observer->now;
         }
     }
+    run_nodes_observe(observer->node_parts, observer->scenario, record);
     if (event_cell(record->event) > observer->scenario->node_count) {
         run_clients_observe(observer->clients, record);
     }
@@ -452,6 +453,7 @@ run_observer_new(const RunOptions *options, const Scenario *scenario,
     observer->story = story_new(scenario->node_count, options->verbose);
     story_set_groups(observer->story, about.groups);
     observer->clients = run_clients_new(scenario);
+    observer->node_parts = g_malloc0(scenario->node_count + 1);
     observer->roles = g_ptr_array_new();
     observer->checks = checks_new(scenario->cluster_count, &scenario->expect);
     checks_set_scenario(observer->checks, scenario);

@@ -15,6 +15,7 @@
 #include "sim/run/run_history.h"
 #include "sim/run/run_known.h"
 #include "sim/run/run_messages.h"
+#include "sim/run/run_nodes.h"
 #include "sim/run/run_observer.h"
 #include "sim/run/run_output.h"
 
@@ -32,6 +33,7 @@ struct RunObserver {
     Criteria *limits;   /* or NULL */
     RunHistory *history;
     RunClients *clients;
+    uint8_t *node_parts; /* see run_nodes.h */
     RunFiles *files;
     RunClocks *clocks;     /* or NULL */
     GPtrArray *host_files; /* paths that commands opened; or NULL */

@@ -134,7 +134,7 @@ tell_evidence(const RunObserver *observer, RunResult *result)
     *evidence = *checks_evidence(observer->checks);
     evidence->examined = true;
     while (options->evidence.alone && evidence->count > 0 &&
-           evidence->lacks[evidence->count - 1].need >= EVIDENCE_CHANCE) {
+           evidence->lacks[evidence->count - 1].need > EVIDENCE_ONCE) {
         evidence->count--;
     }
     for (unsigned i = 0; i < evidence->count; i++) {
@@ -275,6 +275,7 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
     good = run_final_files_write(observer, result, good ? error : NULL) && good;
     good = run_final_files_story(observer, result, good ? error : NULL) && good;
     run_clients_finish(observer->clients, result);
+    g_free(observer->node_parts);
     digest_clear(&observer->digest);
     criteria_free(observer->criteria);
     criteria_free(observer->end_when);

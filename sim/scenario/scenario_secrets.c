@@ -433,6 +433,20 @@ scenario_secrets_mask(const YamlTree *tree, const char *path)
 }
 
 void
+scenario_secrets_mask_sets(const char *const *sets, unsigned count)
+{
+    for (unsigned i = 0; i < count; i++) {
+        g_auto(GStrv) parts = g_regex_split_simple(
+            "([\\w-]+)(?:=|: )['\"]?([^\\s,{}'\"]+)", sets[i], G_REGEX_RAW, 0);
+
+        for (char **at = parts; at[0] && at[1] && at[2]; at += 3) {
+            add_argument(NULL, at[1], at[2]);
+        }
+        guess(NULL, "", sets[i], SIZE_MAX);
+    }
+}
+
+void
 scenario_secrets_mask_run(const char *folder)
 {
     g_autofree char *path = g_build_filename(folder, "scenario.yaml", NULL);

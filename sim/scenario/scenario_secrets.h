@@ -36,6 +36,8 @@ char *scenario_secrets_fill(char *text);
 void scenario_secrets_add(Slice password);
 /* Gives all secrets to mask.h. @tree is of the file @path, and may be NULL. */
 void scenario_secrets_mask(const YamlTree *tree, const char *path);
+/* Does so for each KEY=VALUE in @sets, wherever its key belongs. */
+void scenario_secrets_mask_sets(const char *const *sets, unsigned count);
 /* Does so for the scenario of a run @folder. */
 void scenario_secrets_mask_run(const char *folder);
 

@@ -51,10 +51,19 @@ scenario_source_apply(YamlTree *tree, const char *const *sets,
     for (unsigned i = 0; i < set_count; i++) {
         if (!scenario_source_takes_set(sets[i]) &&
             !scenario_set(tree, sets[i], error)) {
+            scenario_secrets_mask_sets(sets, set_count);
             return false;
         }
     }
     return true;
+}
+
+/* An error may quote a --set whose key is no place for secrets. */
+static Scenario *
+masked(Scenario *scenario, const char *const *sets, unsigned set_count)
+{
+    scenario_secrets_mask_sets(sets, scenario == NULL ? set_count : 0);
+    return scenario;
 }
 
 Scenario *
@@ -64,7 +73,7 @@ scenario_load(const char *path, const char *const *sets, unsigned set_count,
     YamlTree *tree = scenario_source_tree(path, sets, set_count, error);
 
     scenario_secrets_mask(tree, path);
-    return scenario_resolve(tree, path, seed, error);
+    return masked(scenario_resolve(tree, path, seed, error), sets, set_count);
 }
 
 Scenario *
@@ -80,7 +89,7 @@ scenario_parse(const char *text, size_t size, const char *name,
     if (tree != NULL && !scenario_source_apply(tree, sets, set_count, error)) {
         g_clear_pointer(&tree, yaml_tree_free);
     }
-    return scenario_resolve(tree, name, seed, error);
+    return masked(scenario_resolve(tree, name, seed, error), sets, set_count);
 }
 
 static YamlTree *

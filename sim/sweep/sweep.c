@@ -51,6 +51,30 @@ static void report(Sweep *sweep);
 static bool is_complete(Sweep *sweep, bool *complete, GError **error);
 static void clear(Sweep *sweep);
 
+static bool
+has_capsule(const Sweep *sweep, const ResultsGroup *group)
+{
+    g_autofree char *path = g_build_filename(sweep->options->out, "failures",
+                                             group->slug, "run.json", NULL);
+
+    return group->capsule_variant != 0 && g_file_test(path, G_FILE_TEST_EXISTS);
+}
+
+/* The user may refer to these capsules, so no faster seed replaces them. */
+static void
+find_shown(Sweep *sweep)
+{
+    g_autoptr(GArray) groups = results_groups(sweep->folder.results, NULL);
+
+    for (unsigned i = 0; groups != NULL && i < groups->len; i++) {
+        const ResultsGroup *group = &g_array_index(groups, ResultsGroup, i);
+
+        if (has_capsule(sweep, group)) {
+            g_hash_table_add(sweep->shown, g_strdup(group->signature));
+        }
+    }
+}
+
 int
 sweep_run(const SweepOptions *options, SweepOutcome *outcome, GError **error)
 {
@@ -71,6 +95,7 @@ sweep_run(const SweepOptions *options, SweepOutcome *outcome, GError **error)
     if (sweep.status == 0) {
         bool complete = false;
 
+        find_shown(&sweep);
         run_all(&sweep);
         if (sweep.error != NULL) {
             g_propagate_error(error, g_steal_pointer(&sweep.error));
@@ -117,6 +142,7 @@ load(Sweep *sweep, GError **error)
 
     sweep->running = g_hash_table_new_full(NULL, NULL, NULL, sweep_job_free);
     sweep->kinds = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    sweep->shown = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     sweep->asked = g_array_new(FALSE, FALSE, sizeof(SweepUnit));
     sweep->held = g_array_new(FALSE, FALSE, sizeof(SweepUnit));
     sweep->outdated = g_array_new(FALSE, FALSE, sizeof(SweepUnit));
@@ -598,14 +624,13 @@ final_capsules(Sweep *sweep)
     }
     for (unsigned i = 0; i < MIN(groups->len, SWEEP_CAPSULES_MAX); i++) {
         const ResultsGroup *group = &g_array_index(groups, ResultsGroup, i);
-        g_autofree char *path = g_build_filename(
-            sweep->options->out, "failures", group->slug, "run.json", NULL);
         SweepKind kind = {
             .unit = {group->fastest_variant, group->fastest_seed}};
 
-        if (group->capsule_variant != group->fastest_variant ||
-            group->capsule_seed != group->fastest_seed ||
-            !g_file_test(path, G_FILE_TEST_EXISTS)) {
+        if (!has_capsule(sweep, group) ||
+            ((group->capsule_variant != group->fastest_variant ||
+              group->capsule_seed != group->fastest_seed) &&
+             !g_hash_table_contains(sweep->shown, group->signature))) {
             kind.signature = g_strdup(group->signature);
             g_array_append_val(sweep->capsules, kind);
         }
@@ -699,6 +724,7 @@ clear(Sweep *sweep)
     g_array_unref(sweep->outdated);
     g_array_unref(sweep->suspects);
     g_hash_table_unref(sweep->kinds);
+    g_hash_table_unref(sweep->shown);
     g_hash_table_unref(sweep->running);
     g_free(sweep->work.scenario_text);
     g_free(sweep->work.scenario_name);

@@ -193,6 +193,7 @@ note_kind(Sweep *sweep, const ResultsRow *row, const char *signature)
     }
     /* The kind of a stall changes when sweep_causes.c has tested it. */
     if (!options->no_capsules &&
+        !g_hash_table_contains(sweep->shown, signature) &&
         (sweep->closing ||
          (!sweep_is_short(sweep) && !signature_may_get_cause(signature))) &&
         sweep->progress.groups <= SWEEP_CAPSULES_MAX) {

@@ -122,6 +122,18 @@ git_ignore_is_own(const char *folder, const char *part)
            g_str_has_prefix(text, HEADING) && strstr(text, part) != NULL;
 }
 
+bool
+git_ignore_is_unedited(const char *folder, const char *name)
+{
+    g_autofree char *path = g_build_filename(folder, name, NULL), *text = NULL;
+
+    return g_str_equal(name, GIT_IGNORE_FILE) &&
+           g_file_get_contents(path, &text, NULL, NULL) &&
+           g_regex_match_simple("\\A" HEADING "(\\*\n|" GIT_IGNORE_MADE
+                                "|/(\\\\.|[^.*\n])+\n)*+\\z",
+                                text, G_REGEX_RAW, 0);
+}
+
 /* The writer of the results reports a folder that cannot be written. */
 static void
 add_line(const char *folder, const char *line)

@@ -20,6 +20,8 @@ bool git_ignore_file(const char *path);
 int git_ignore_mkdir(const char *folder);
 /* Returns true if Seedbed wrote the patterns of @folder, with @part. */
 bool git_ignore_is_own(const char *folder, const char *part);
+/* Returns true if the file @name in @folder has only Seedbed's own patterns. */
+bool git_ignore_is_unedited(const char *folder, const char *name);
 /* Returns true if @path has such patterns, or if they name it. */
 bool git_ignore_names(const char *path);
 

@@ -76,8 +76,7 @@ gather(const char *path, unsigned depth, GHashTable *recorded, GPtrArray *files)
         g_autofree char *inner = g_build_filename(path, name, NULL);
 
         if (g_str_equal(name, OWN_FILES_RECORD) ||
-            (g_str_equal(name, GIT_IGNORE_FILE) &&
-             git_ignore_is_own(path, ""))) {
+            git_ignore_is_unedited(path, name)) {
             continue;
         }
         has_files = true;

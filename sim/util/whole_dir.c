@@ -65,10 +65,9 @@ is_empty(const char *path)
     g_autoptr(GDir) entries = g_dir_open(path, 0, NULL);
     const char *name = "";
 
-    while (
-        entries != NULL && (name = g_dir_read_name(entries)) != NULL &&
-        (g_str_equal(name, OWN_FILES_RECORD) ||
-         (g_str_equal(name, GIT_IGNORE_FILE) && git_ignore_is_own(path, "")))) {
+    while (entries != NULL && (name = g_dir_read_name(entries)) != NULL &&
+           (g_str_equal(name, OWN_FILES_RECORD) ||
+            git_ignore_is_unedited(path, name))) {
     }
     return name == NULL;
 }

@@ -6,4 +6,4 @@ duration: 7 s
 nodes: {count: 14, program: raft-kv, config: {founders: 13}}
 network: {links: delay 40ms 10ms}
 clients: []
-expect: {safety: true, criteria: [elections >= 1]}
+expect: {safety: true, criteria: [elections >= 1], may_idle: [nodes.n14]}

@@ -82,6 +82,7 @@ local function take_answer(stream, deadline, method)
   if version == "0" or closes(headers.connection) or headers["transfer-encoding"] and headers["content-length"] then
     stream:close()
   end
+  core.answered(answer.status >= 400 and ("status %d for %s %s"):format(answer.status, method, path) or nil)
   return answer
 end
 

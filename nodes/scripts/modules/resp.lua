@@ -109,6 +109,7 @@ local function exchange(client, commands)
     stream:write(resp.encode{"AUTH", client.options.user or "default", client.options.password})
     local reply, silence = resp.read(stream, math.max(deadline - now(), 0))
     if reply ~= "OK" then
+      core.answered(reply and reply.error or silence)
       return nil, "failed", ("no login at %s (%s)"):format(address, reply and reply.error or silence)
     end
   end
@@ -119,6 +120,7 @@ local function exchange(client, commands)
       return nil, "timeout",
              ("no answer from %s (%s); it may have happened"):format(address, why)
     end
+    core.answered(type(replies[i]) == "table" and replies[i].error or nil)
   end
   stream.opened_to = address
   table.insert(client.idle, stream)

@@ -16,6 +16,7 @@ command_last_words_keep(CommandHost *host, Slice line)
         failure_text_shorten(whole, COMMAND_LINE_SIZE - 1, 120);
 
     if (text[0] != '\0') {
+        host->has_printed = true;
         g_strlcpy(host->lines[host->line_count++ % COMMAND_LINES_KEPT], text,
                   sizeof host->lines[0]);
     }

@@ -102,8 +102,10 @@ judge_patterns(CommandChecks *self, const ScenarioGroup *group)
 {
     bool ready = !scenario_command_gets_ready(&group->command);
     bool led = group->command.log[SCENARIO_LOG_LEADER] == NULL;
+    bool read = group->command.log[SCENARIO_LOG_VIOLATION] == NULL;
 
     for (NodeId id = group->first; id < group->first + group->count; id++) {
+        read |= self->hosts[id].has_printed;
         ready |=
             self->hosts[id].was_ready || waits_goes_without(self->waits, id);
         /* A scenario's only group may be a job, too. */
@@ -134,6 +136,14 @@ judge_patterns(CommandChecks *self, const ScenarioGroup *group)
 
         checks_doubt(self->checks, why);
         command_last_words_note(self, group->first);
+    }
+    if (!read) {
+        g_autofree char *key = g_strconcat(group->path, "log.violation", NULL);
+
+        checks_lack(self->checks, EVIDENCE_ONCE, key,
+                    "%s judged nothing, because the nodes printed no line; let "
+                    "them log to their output, and not to a file",
+                    key);
     }
     if (!led && !group->outside) {
         lack_line(self, group, "leader");

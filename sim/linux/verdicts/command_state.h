@@ -18,7 +18,7 @@ typedef struct CommandHost {
     char lines[COMMAND_LINES_KEPT]
               [2 * COMMAND_LINE_SIZE]; /* a ring, since its last start */
     unsigned line_count;
-    bool begun, stopping, finished, was_ready, has_led;
+    bool begun, stopping, finished, was_ready, has_led, has_printed;
     bool quit;     /* its last exit was with 0, right after its start */
     bool released; /* a first_ command has made its own command the workload */
     unsigned running;  /* commands of a template that have not ended */

@@ -122,18 +122,21 @@ tracker_idle_tell(const Tracker *tracker)
 
             bool unused = is_unused(tracker, *pattern);
 
-            if (group != NULL && !topic_name_is_dead(*pattern) &&
-                ((unused && group->script.text == NULL) ||
-                 !has_taken(tracker, group))) {
+            if (group != NULL && ((unused && group->script.text == NULL) ||
+                                  !has_taken(tracker, group))) {
                 g_autofree char *key =
                     g_strdup_printf("clients.%td", group - scenario->clients);
 
-                checks_lack(tracker->checks, EVIDENCE_MOST, key,
-                            "%s subscribes to %s, %s", key, *pattern,
-                            unused ? "where nobody publishes; compare the "
-                                     "topics in the clients' `config`"
-                                   : "but got no message; check its `start`, "
-                                     "and where it begins to read");
+                checks_lack(
+                    tracker->checks,
+                    topic_name_is_dead(*pattern) ? EVIDENCE_ONCE
+                                                 : EVIDENCE_MOST,
+                    key, "%s subscribes to %s, %s", key, *pattern,
+                    unused
+                        ? "where nobody publishes; compare the "
+                          "topics in the clients' `config`"
+                        : "but got no message; check that name, its `start`, "
+                          "and where it begins to read");
             }
         }
     }

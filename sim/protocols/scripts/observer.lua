@@ -13,9 +13,16 @@ local function expect(value, kind)
   return value
 end
 
+-- For each name of a fact, `fields` tells which of its fields have come. It is
+-- false for a field that the observer has read, and that no fact had so far.
 local function watch(name)
   if not watched[expect(name, "string")] then
-    watched[name] = {latest = {}}
+    local fields = {}
+    watched[name] = {latest = {}, fields = fields, notes = {__index = function(_, field)
+      if type(field) == "string" and fields[field] == nil then
+        fields[field] = false
+      end
+    end}}
     core.watch(name)
   end
   return watched[name]
@@ -99,12 +106,23 @@ return {
     if type(values) == "string" then
       values = json.decode(values)
     end
-    watched[name].latest[node] = values
+    local watcher = watched[name]
+    for field, known in pairs(watcher.fields) do
+      watcher.fields[field] = known or values[field] ~= nil
+    end
+    watcher.latest[node] = getmetatable(values) and values or setmetatable(values, watcher.notes)
     call_all(watched[name], values, node)
   end,
   settle = function() call_all(invariants) end,
   finish = function()
     call_all(invariants)
     call_all(endings)
+    for name, watcher in pairs(watched) do
+      for field, known in pairs(watcher.fields) do
+        if not known then
+          core.missed(name, field)
+        end
+      end
+    end
   end,
 }

@@ -12,7 +12,7 @@
 #include "sim/checks/properties.h"
 #include "sim/companion/trace_words.h"
 #include "sim/metrics/lower_bounds.h"
-#include "sim/protocols/scripts/script_settings.h"
+#include "sim/protocols/scripts/script_unused.h"
 #include "sim/scenario/scenario.h"
 #include "sim/util/compare.h"
 #include "sim/util/histogram.h"
@@ -84,6 +84,7 @@ typedef struct ScriptChecks {
     char *traceback;   /* of the first error, or NULL */
     char *rows;        /* that show the violations of a workload, or NULL */
     WaitTrend trend;   /* of the operations of load{} that began */
+    GArray *ran;       /* ScriptRan */
     int faults_in_force;
     SimTime fault_at; /* when one last began or ended */
 } ScriptChecks;
@@ -348,6 +349,22 @@ violate_with_rows(ScriptChecks *self, NodeId host, const char *why,
 }
 
 static void
+note_mark(ScriptChecks *self, NodeId id, uint64_t number)
+{
+    const Scenario *scenario = checks_scenario(self->checks);
+
+    if (scenario != NULL) {
+        const ClientGroup *group = scenario_client_group(scenario, id);
+        ScriptRan ran = {group != NULL
+                             ? group->script.text
+                             : scenario_node_group(scenario, id)->script.text,
+                         (unsigned)number};
+
+        g_array_append_val(self->ran, ran);
+    }
+}
+
+static void
 on_probe(ScriptChecks *self, NodeId host, const Effect *probe)
 {
     const uint64_t *values = probe->probe.values;
@@ -361,6 +378,10 @@ on_probe(ScriptChecks *self, NodeId host, const Effect *probe)
         set_place(self, host, NULL);
         break;
     case PROBE_SCRIPT_UNANSWERED:
+    case PROBE_SCRIPT_ANSWER:
+        break;
+    case PROBE_SCRIPT_MARK:
+        note_mark(self, host, values[0]);
         break;
     case PROBE_SCRIPT_ERROR:
         script_checks_fail(self, values[0] != 0 ? SCRIPT_CHECKS_SETTING : CHECK,
@@ -447,7 +468,7 @@ observe(void *family, const Record *record)
     for (unsigned i = 0; !record->plain_facts && i < record->fact_count; i++) {
         on_fact(family, &record->facts[i]);
     }
-    /* A script that finishes in its first step states nothing. */
+    /* A script with only background tasks states nothing in its first step. */
     if (record->input != NULL && record->input->kind == INPUT_START) {
         host_of(family, event_cell(record->event))->begun = true;
         host_of(family, event_cell(record->event))->began =
@@ -566,7 +587,7 @@ finish(void *family, SimTime at)
     for (unsigned i = 0; i < scenario->group_count; i++) {
         only_scripts = only_scripts && scenario->groups[i].script.text != NULL;
     }
-    script_settings_find_unread(self->checks);
+    script_unused_find(self->checks, self->ran);
     if (only_scripts) {
         checks_explain(self->checks, "safety",
                        "only an observer (expect.script) has invariants for "
@@ -744,6 +765,7 @@ make(Checks *checks, G_GNUC_UNUSED void *shared)
     *self = (ScriptChecks){
         .checks = checks,
         .hosts = g_array_new(FALSE, TRUE, sizeof(ScriptHost)),
+        .ran = g_array_new(FALSE, FALSE, sizeof(ScriptRan)),
         .metrics = g_ptr_array_new_with_free_func(g_free),
         .times = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free),
         .by_name = g_hash_table_new(g_str_hash, g_str_equal)};
@@ -760,6 +782,7 @@ destroy(void *family)
         g_clear_pointer(&host_of(self, id)->open, g_tree_unref);
     }
     g_array_unref(self->hosts);
+    g_array_unref(self->ran);
     g_hash_table_unref(self->by_name);
     g_hash_table_unref(self->times);
     g_ptr_array_unref(self->metrics);

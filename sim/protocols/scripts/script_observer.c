@@ -13,6 +13,7 @@
 #include "sim/checks/core_quorum.h"
 #include "sim/companion/trace_words.h"
 #include "sim/protocols/scripts/script_checks.h"
+#include "sim/protocols/scripts/script_unused.h"
 #include "sim/trace/trace_probe.h"
 
 #define ENTRIES    "observer" /* in the registry: what observer.lua returns */
@@ -29,6 +30,7 @@ typedef struct Observer {
     GPtrArray *names;  /* of the facts that it watches, in its order */
     GHashTable *seen;  /* by name: NULL, or not NULL once it has come */
     GPtrArray *others; /* the names of the first facts that it does not watch */
+    GArray *ran;       /* ScriptRan */
     const Record *record;
     NodeId node; /* of the last fact */
     uint64_t fact_count;
@@ -176,6 +178,36 @@ excused(lua_State *lua)
     return 1;
 }
 
+/* missed(fact, field): the script has read a field that no such fact had. */
+static int
+missed(lua_State *lua)
+{
+    const Observer *self = sandbox_owner(lua);
+    const Scenario *scenario = checks_scenario(self->checks);
+    g_autoptr(GString) field = g_string_new(NULL);
+    g_autofree char *key = NULL;
+
+    trace_words_text(field, lua_tostring(lua, 2), lua_rawlen(lua, 2));
+    key = g_strconcat("expect.script.fields.", field->str, NULL);
+    if (scenario != NULL && script_unused_is_misspelt(scenario, field->str)) {
+        checks_lack(
+            self->checks, EVIDENCE_ONCE, key,
+            "the observer reads the field `%s`, but no fact `%s` has it",
+            field->str, lua_tostring(lua, 1));
+    }
+    return 0;
+}
+
+static bool
+note_mark(lua_State *lua, unsigned number)
+{
+    const Observer *self = sandbox_owner(lua);
+    ScriptRan ran = {checks_expect(self->checks)->observer.text, number};
+
+    g_array_append_val(self->ran, ran);
+    return true;
+}
+
 /* Sets the field @name of the table on top to a list of ids. */
 static void
 set_ids(lua_State *lua, const char *name, NodeId first, unsigned count)
@@ -202,6 +234,7 @@ load(lua_State *lua)
                                     {"lacks_quorum", lacks_quorum},
                                     {"excuse", excuse},
                                     {"excused", excused},
+                                    {"missed", missed},
                                     {NULL, NULL}};
     const Observer *self = sandbox_owner(lua);
     const Expect *expect = checks_expect(self->checks);
@@ -224,7 +257,9 @@ load(lua_State *lua)
     lua_setfield(lua, -2, "groups");
     lua_call(lua, 1, 1);
     lua_setfield(lua, LUA_REGISTRYINDEX, ENTRIES);
-    bundle_load(lua, self->parts);
+    bundle_load(lua, self->parts,
+                script_marks_insert(lua, self->parts->pdata[0],
+                                    SCRIPT_ROLE_OBSERVER, note_mark));
     lua_call(lua, 0, 0);
     return 0;
 }
@@ -424,6 +459,7 @@ observe(void *family, const Record *record)
         self->parts = bundle_parse(checks_expect(self->checks)->observer.text);
         self->names = g_ptr_array_new_with_free_func(g_free);
         self->others = g_ptr_array_new_with_free_func(g_free);
+        self->ran = g_array_new(FALSE, FALSE, sizeof(ScriptRan));
         self->seen = g_hash_table_new(g_str_hash, g_str_equal);
         self->lua = sandbox_new(SANDBOX_BYTES_MAX);
         sandbox_set_owner(self->lua, self);
@@ -462,6 +498,11 @@ finish(void *family, G_GNUC_UNUSED SimTime at)
                             missing->str + from);
             }
         }
+    }
+    if (missing->len == 0) {
+        script_unused_find_marks(self->checks, self->ran,
+                                 checks_expect(self->checks)->observer.text,
+                                 "expect.", SCRIPT_ROLE_OBSERVER);
     }
     text = g_strdup_printf("the observer waited in vain for the fact %s",
                            missing->str);
@@ -518,6 +559,7 @@ destroy(void *family)
         g_hash_table_unref(self->seen);
         g_ptr_array_unref(self->names);
         g_ptr_array_unref(self->others);
+        g_array_unref(self->ran);
     }
     g_free(self->error);
     g_free(self);

@@ -48,6 +48,14 @@ script_words(GString *out, const uint64_t *values, Slice bytes)
     case PROBE_SCRIPT_UNANSWERED:
         g_string_append(out, "has waited in vain");
         break;
+    case PROBE_SCRIPT_MARK:
+        g_string_append_printf(out, "first runs its check or fault %" PRIu64,
+                               values[0] + 1);
+        break;
+    case PROBE_SCRIPT_ANSWER:
+        g_string_append_printf(
+            out, "is %s%s", values[0] != 0 ? "served" : "refused: ", line->str);
+        break;
     case PROBE_SCRIPT_ERROR:
         g_string_append_printf(out, "fails at %s", line->str);
         break;

@@ -92,6 +92,7 @@ clients:
       assert(await(spawn(require, "maelstrom")))
 expect:
   criteria: [files_read >= 1]
+  may_idle: [nodes.n2]
   script: |
     local WAITS, FINISHED, stops, line, finished = 0, 1, 0, 0, false -- of nodes/probes.h
     on("script", function(state)

@@ -91,6 +91,17 @@ set -- few/failures/*
 expect 1 "$seedbed" sweep s.yaml --out few --seeds 1..8 --jobs 1 $bad --restart
 kept few 1
 
+# An example that an earlier command has shown stays.
+expect 1 "$seedbed" sweep s.yaml --out more --seeds 1..1 --jobs 1 $bad
+cp more/failures/*/run.json first.json
+expect 1 "$seedbed" sweep s.yaml --out more --seeds 1..9 --jobs 1 $bad --resume
+cmp first.json more/failures/*/run.json || fail "--resume has replaced an example"
+
+expect 0 "$seedbed" run s.yaml --out edited
+echo '!report.html' >>edited/.gitignore
+expect 0 "$seedbed" run s.yaml --out edited
+grep -q report edited.~1~/.gitignore || fail "an edited .gitignore is lost"
+
 # The work on a failure stays, although the failure comes again.
 expect 1 "$seedbed" run s.yaml --out work $bad
 for _ in 1 2; do

@@ -33,6 +33,37 @@ clients:
       send(1, {}); receive("100 ms")
 expect: {script: 'on("asked", function() end); on("answered", function() end)'}
 EOF
+cat >checks.yaml <<'EOF'
+duration: 4 s
+nodes:
+  groups:
+    - name: server
+      count: 2
+      config: {serves: true}
+      script: |
+        while config.serves or me.index == 1 do
+          local _, from = receive()
+          fact("asked", {by = from}); send(from, {})
+        end
+clients:
+  - config: {servers: 2, reads: 1, crash: 1}
+    script: |
+      for id = 1, config.servers do
+        send(id, {}); receive("100 ms")
+        if id == config.crash then fault{kind = "crash", nodes = 2, duration = "1 ms"}; sleep("5 ms") end
+      end
+      local function assert(value) count("own_asserts", value) end
+      for _ = 1, config.reads do assert(1) end
+expect:
+  criteria: []
+  script: |
+    local asked = latest("asked")
+    at_end("a client asks", function()
+      for _, one in pairs(asked) do
+        if one.by ~= 3 and now() == 0 or one.by == 0 then return false end
+      end
+    end)
+EOF
 cat >broker.yaml <<'EOF'
 duration: 3 s
 nodes: {count: 1, program: broker, config: {topic.jobs.durable: on}}
@@ -82,6 +113,13 @@ script|nodes.config.answers=false|clients.0, expect.script.answered|no host answ
 script|nodes.config.answer=false|nodes.config.answer|no script reads it
 script|clients.0.config.cut=1ms|faults.ordered|the ordered partition made no difference
 script|clients.0.script=load{users = 1, duration = "1 s", think = "100 ms", mix = {get = function() send(1, {}); sleep("10 ms"); return false end}}|clients.0.config.cut, clients.0|ended in errors
+raft|nodes={count: 4, program: raft-kv, config: {founders: 3}}|nodes.n4|no message with another node
+raft|faults.timed=[{at: 1001 ms, kind: pause, nodes: n1, for: 2000 ns}]|faults.timed.0|lasts less than 1 ms
+checks|nodes.groups.0.config.serves=false|nodes.n2|its script ends without doing anything
+checks|clients.0.config.servers=1|nodes.n2|node 2 .server. took no part: it exchanged no message
+checks|clients.0.config.crash=3|clients.0.script.faults.0|checks.yaml:17: this fault never ran
+checks|clients.0.config.reads=0|clients.0.script.checks.1|checks.yaml:20: this check never ran
+broker|clients.1.config.topics=dead.jobs.other|clients.1|but got no message
 broker|clients.1.config.topics=job|clients.1|subscribes to job, where nobody publishes
 broker|clients=[{program: producer, stop: 1 s, config: {topics: jobs}}, {program: consumer, start: 2 s, config: {topics: jobs}}]|clients.1|but got no message
 broker|nodes.config={topic.job.durable: on}|nodes.config.topic.job|nobody publishes to that topic
@@ -91,6 +129,18 @@ expect 2 "$seedbed" run raft.yaml --no-out --set expect.linearizable=true --set 
 says 'the clients only wrote'
 expect 2 "$seedbed" run raft.yaml --no-out --set faults=null --set 'expect.criteria=[failover-time <= 1 s]'
 says 'failover-time <= 1 s: not judged'
+
+sed 's/pairs(asked)/pairs({})/' checks.yaml >empty.yaml
+expect 2 "$seedbed" run empty.yaml --no-out
+says 'empty.yaml:27: this check never ran'
+sed 's/one.by == 0/one.from == 0/' checks.yaml >field.yaml
+expect 2 "$seedbed" run field.yaml --no-out
+says 'reads the field .from., but no fact .asked. has it'
+
+# A random fault that comes often needs only three seeds.
+expect 2 "$seedbed" sweep raft.yaml --seeds 1..3 -j1 --no-out \
+    --set 'faults.random=[{kind: disk-eio, every: 300 ms, file: other, for: 20 ms}]'
+says 'faults.random.0 .disk-eio. made no difference'
 
 # The other side of a fault is never drawn to be the same node.
 expect 0 "$seedbed" sweep raft.yaml --seeds 1..20 -j1 --no-out --set 'faults.timed=[{at: 1 s, kind: partition, nodes: n1, to: one}]'
@@ -136,6 +186,9 @@ requires busybox
 slips <<'EOF'
 linux|clients.0.variables.URL=n1:81/index.html|clients.0|check its host names, ports
 linux|clients.0.variables.URL=n1/other.html|clients.0|each request was refused, such as .*404
+linux|clients=[{start: 1 s, script: 'require("http").get("n1:80", "/other.html")'}]|clients.0|each request was refused, as with status 404
+linux|nodes={count: 1, log: {violation: bad}, command: "echo hello >index.html; busybox httpd -fv 2>log"}|nodes.log.violation|printed no line
+linux|nodes={groups: [{name: web, count: 1, command: "echo hello >index.html; busybox httpd -f"}, {name: copy, count: 1, command: "busybox wget http://n1:81/; sleep 9"}]}|nodes.n2|never reached the nodes that it called
 linux|nodes.log.leader=is the leader|nodes.log.leader|no line matches nodes.log.leader
 linux|nodes={groups: [{name: web, count: 1, command: "echo hello >index.html; busybox httpd -f"}, {name: spare, count: 1, command: echo}]}|nodes.groups.1.command|ends with status 0 right after its start
 linux|faults.timed=[{at: 0 s, kind: crash, nodes: n1, after: rename *}]|faults.timed.0|never struck

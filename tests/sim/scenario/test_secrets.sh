@@ -91,3 +91,9 @@ says_not zebra
 expect 1 "$@"
 says_not 'new in|zebra'
 expect 1 grep -aoE 'zebra\w*' unpacked ./*/results.sqlite* ./*/summary.json nightly/trend.html nightly/last/*.xml
+
+# An error quotes its --set.
+for set in nodes.variable.DB_PASSWORD=zebraTypo1 'nodes.variables={API_TOKEN: zebraTypo2'; do
+    expect 254 "$seedbed" run own.yaml --no-out --set "$set"
+    if ! grep -qF '***' stderr || grep -q zebra stderr; then fail "$set: $(cat stderr)"; fi
+done
