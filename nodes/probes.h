@@ -259,8 +259,8 @@ typedef enum ProbeScript {
     PROBE_SCRIPT_UNANSWERED = 5,
     /* The number of a check or fault that runs for the first time. */
     PROBE_SCRIPT_MARK = 6,
-    /* The first answer of HTTP or Redis that is a success (1), and the first refusal
-     * before it (0). The payload describes a refusal. */
+    /* The first success (1) that HTTP or Redis gives a client, and the first
+     * refusal before it (0). The payload describes the refusal. */
     PROBE_SCRIPT_ANSWER = 7,
 } ProbeScript;
 

@@ -31,8 +31,9 @@ GPtrArray *bundle_parse(const char *bundle);
  * NULL if there is none. The caller owns it. */
 char *bundle_check(const char *bundle);
 /* Offers the modules of @parts, which are borrowed until sandbox_free(), and
- * pushes @text, the marked script, as a function. Raises an error if it does not compile.
- * They get globals of their own, so load and offer all built-in code first. */
+ * pushes @text, the marked script, as a function. Raises an error if it does
+ * not compile. They get globals of their own, so load and offer all built-in
+ * code first. */
 void bundle_load(lua_State *lua, const GPtrArray *parts, const char *text);
 /* Returns @line of @file without its indentation, or NULL if no part has it.
  * The caller owns it. */

@@ -161,10 +161,15 @@ local function after_first_wait(message, ...)
 end
 
 -- Nor was a client whose requests are all refused. `refusal` is nil for a success.
+-- For each coroutine that load{} adds to core.refused, that tells of its last answer.
 local answered = {}
+core.refused = {}
 
-function core.answered(refusal)
-  local value = refusal and 0 or 1
+function core.answered(refusal, is_result)
+  local value, task = refusal and 0 or 1, coroutine.running()
+  if core.refused[task] ~= nil then
+    core.refused[task] = refusal ~= nil and not is_result
+  end
   if core.self > last_node and not answered[1] and not answered[value] then
     answered[value] = true
     core.probe("script", refusal or "", value, core.ANSWER)

@@ -37,13 +37,12 @@ calls(const SandboxWord *at, const char *names)
            !is_one_of(at + 2, " false nil ");
 }
 
-/* Returns true if the words after this `then` fail the script. */
+/* Returns true if the words after this `then` fail the observer. */
 static bool
-fails(const SandboxWord *then, ScriptRole role)
+fails(const SandboxWord *then)
 {
     return is_one_of(then + 1, " error ") ||
-           (role == SCRIPT_ROLE_OBSERVER && is_one_of(then + 1, " return ") &&
-            is_one_of(then + 2, " false "));
+           (is_one_of(then + 1, " return ") && is_one_of(then + 2, " false "));
 }
 
 GArray *
@@ -58,20 +57,30 @@ script_marks_find(const BundlePart *script, ScriptRole role)
             : "",
         script->first_line);
     const SandboxWord *test = NULL; /* an `if` that may be a check */
+    unsigned depth = 0, branch = 0; /* the depth of the outermost `if`, or 0 */
+    bool observes = role == SCRIPT_ROLE_OBSERVER;
 
     for (unsigned i = 1; i + 2 < words->len; i++) {
         const SandboxWord *at = &g_array_index(words, SandboxWord, i);
-        ScriptMark mark = {*at, calls(at, " fault ")};
-        bool checks = role != SCRIPT_ROLE_NODE;
+        ScriptMark mark = {*at, !observes && calls(at, " fault ")};
 
-        if (is_one_of(at, " if ")) {
-            test = at;
-        } else if (mark.is_fault || (checks && calls(at, " assert "))) {
+        /* A branch of a client may handle an error that never comes. */
+        if (mark.is_fault ||
+            (calls(at, " assert ") &&
+             (observes || (role == SCRIPT_ROLE_CLIENT && branch == 0 &&
+                           !is_one_of(at - 1, " and or "))))) {
             g_array_append_val(marks, mark);
             test = NULL;
+        } else if (is_one_of(at, " if ") && branch == 0) {
+            test = at;
+            branch = ++depth;
+        } else if (is_one_of(at, " if do function repeat ")) {
+            depth++;
+        } else if (is_one_of(at, " end until ")) {
+            branch = branch == depth-- ? 0 : branch;
         } else if (is_one_of(at, " then ")) {
-            if (checks && test != NULL && fails(at, role)) {
-                g_array_append_val(marks, (ScriptMark){*test});
+            if (observes && test != NULL && fails(at)) {
+                g_array_append_val(marks, ((ScriptMark){*test, false}));
             }
             test = NULL;
         }

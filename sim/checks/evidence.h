@@ -6,14 +6,15 @@
 
 #include "sim/scenario/scenario.h"
 
-/* How many seeds must have a piece of evidence. */
+/* How many seeds must have a piece of evidence. Each value is the least number
+ * of seeds that must all lack it. */
 typedef enum EvidenceNeed {
     EVIDENCE_MOST, /* a single run, and at least half the runs of a sweep */
     EVIDENCE_ONCE, /* a single run, and one run of a sweep */
     /* Seeds draw these, so only one run of a large sweep needs them. */
-    EVIDENCE_OFTEN, /* most seeds draw it several times */
-    EVIDENCE_CHANCE,
-    EVIDENCE_SWARM,
+    EVIDENCE_OFTEN = 3, /* most seeds draw it several times */
+    EVIDENCE_CHANCE = 10,
+    EVIDENCE_SWARM = 200,
 } EvidenceNeed;
 
 typedef struct EvidenceLack {
@@ -33,16 +34,6 @@ typedef struct Evidence {
 
 /* Returns true if expect.may_idle names @key, or a key above it. */
 bool evidence_is_waived(const Expect *expect, const char *key);
-/* Returns the least number of seeds that must all have such a lack. */
-static inline unsigned
-evidence_runs(EvidenceNeed need)
-{
-    return need == EVIDENCE_SWARM    ? 200
-           : need == EVIDENCE_CHANCE ? 10
-           : need == EVIDENCE_OFTEN  ? 3
-                                     : 1;
-}
-
 /* Adds a lack, or replaces a weaker one with its key. If the list is full, the
  * last one drops out. */
 void evidence_add(Evidence *evidence, EvidenceNeed need, const char *key,

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* `seedbed pack`: writes an archive of a run, or of each failure of a sweep. */
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "sim/cmd/command.h"
 #include "sim/cmd/output_file.h"
@@ -8,7 +9,10 @@
 #include "sim/run/run_archive.h"
 #include "sim/scenario/scenario_secrets.h"
 #include "sim/sweep/database/results.h"
+#include "sim/util/build_id.h"
 #include "sim/util/git_ignore.h"
+#include "sim/util/own_files.h"
+#include "sim/util/whole_dir.h"
 
 static gboolean no_secrets = TRUE;
 
@@ -55,7 +59,8 @@ pack(const char *path, bool images, const char *file, const char *into)
         g_strconcat(into ?: "", into ? strrchr(whole, '/') : whole,
                     RUN_ARCHIVE_SUFFIX, NULL);
     struct stat status;
-    bool history = false;
+    g_autofree char *earlier = NULL;
+    bool history = false, good;
 
     file = file ?: usual;
     if (folder != NULL && !may_write(file, whole)) {
@@ -69,8 +74,20 @@ pack(const char *path, bool images, const char *file, const char *into)
         scenario_secrets_mask_run(path);
         output_file_make_folder(file);
     }
-    if (folder == NULL || !run_archive_write(folder, images, no_secrets, file,
-                                             &history, &error)) {
+    /* The earlier archive may be all that is left of another failure. */
+    if (folder != NULL && file == usual &&
+        g_file_test(file, G_FILE_TEST_IS_REGULAR)) {
+        earlier = whole_dir_number(file, file);
+    }
+    good = folder != NULL && run_archive_write(folder, images, no_secrets, file,
+                                               &history, &error);
+    if (earlier != NULL &&
+        (!good || build_id_file(earlier) == build_id_file(file))) {
+        (void)(good ? unlink(earlier) : rename(earlier, file));
+    } else if (earlier != NULL) {
+        own_files_tell(earlier);
+    }
+    if (!good) {
         command_complain("pack", "%s", error->message);
         return false;
     }

@@ -368,9 +368,9 @@ has_connection(const World *world, const Cell *cell, const uint8_t *peers)
     return found;
 }
 
-/* A process is tested by its end, or a pause of at least 1 ms, even if it was idle. A step of the
- * clock also tests that a program does not read it. No record shows a segment
- * or an acknowledgement that is only late. */
+/* A process is tested by its end, or by a pause of at least 1 ms, even if it
+ * was idle. A step of the clock also tests that a program does not read it. No
+ * record shows a segment or an acknowledgement that is only late. */
 bool
 world_account_meets(const World *world, const Active *active)
 {

@@ -131,7 +131,7 @@ run_clients_observe(RunClients *clients, const Record *record)
     }
     /* The operations of load{} are in no history. */
     for (unsigned at = 0;
-         !(own->served && own->accepted) &&
+         !own->served &&
          (probe = record_next_probe(record, PROBE_BIT(SCRIPT), &at)) != NULL;) {
         own->asked += probe->probe.values[1] == SCRIPT_OPERATION_BEGUN;
         own->served |= probe->probe.values[1] == SCRIPT_OPERATION_TIME &&
@@ -270,7 +270,7 @@ why_unserved(const ClientGroup *group, const Group *own, SimTime end,
 {
     bool scripted = is_scripted(group);
 
-    if (own->refusal[0] != '\0' && !own->accepted) {
+    if (own->refusal[0] != '\0' && !own->accepted && !own->served) {
         return own->refusal;
     }
     if (own->asked > 0) {

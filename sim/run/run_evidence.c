@@ -469,7 +469,9 @@ find_nodes(const RunObserver *observer, const RunResult *result)
 {
     const Scenario *scenario = observer->scenario;
 
-    run_nodes_find_idle(observer->node_parts, observer->checks);
+    run_nodes_find_idle(observer->node_parts,
+                        engine_cells(observer->engine)->cells,
+                        observer->checks);
     /* Linux programs tell of their pattern log.leader instead. */
     if (run_metric(result, METRIC(elections)) == 0 &&
         run_metric(result, METRIC(operations_ok)) == 0 &&

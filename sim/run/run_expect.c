@@ -315,7 +315,6 @@ place_text(const Fault *fault)
 static void
 add_places(const RunExpect *run, RunResult *result)
 {
-    CriterionResult *rest = NULL;
     WorldLine line;
 
     for (unsigned i = 0; world_line(run->world, i, &line); i++) {
@@ -323,7 +322,6 @@ add_places(const RunExpect *run, RunResult *result)
         g_autofree char *key =
             text ? run_evidence_fault_key(run->scenario, line.fault) : NULL;
         CriterionResult *row = result->criteria;
-        bool reached = line.reached;
 
         if (text == NULL ||
             (key != NULL && evidence_is_waived(&run->scenario->expect, key))) {
@@ -333,22 +331,16 @@ add_places(const RunExpect *run, RunResult *result)
                strcmp(row->text, text) != 0) {
             row++;
         }
-        /* The last two rows are for the rest, and for RunResult.unasked. */
-        if (row >= result->criteria + CRITERIA_MAX - 2) {
-            rest = rest
-                       ?: add_row(result, RUN_EXPECT_PLACE,
-                                  "the faults at all further points");
-            rest->measured += reached;
-            if (!reached) {
-                lack(rest, false, "no node got to one of them in time");
-            }
+        /* The last row is for RunResult.unasked. The list of evidence covers
+         * the points that get no row. */
+        if (row >= result->criteria + CRITERIA_MAX - 1) {
             continue;
         }
         if (row == result->criteria + result->criterion_count) {
             lack(add_row(result, RUN_EXPECT_PLACE, text), false,
                  "no node got there in time");
         }
-        if (reached) {
+        if (line.reached) {
             row->judged = true;
             row->lacks[0] = '\0';
             row->measured++;

@@ -13,7 +13,8 @@ enum {
     CALLED_NODE = 8, /* it has tried to reach another node */
     MET_HOST = 16,
     MET_NODE = 32,
-    FINISHED = 64, /* its script */
+    FINISHED = 64,   /* its script */
+    KEPT_DOWN = 128, /* a fault has kept a node from all messages */
 };
 
 static bool
@@ -69,9 +70,10 @@ run_nodes_observe(uint8_t *parts, const Scenario *scenario,
     }
 }
 
-/* @all has the parts of all hosts. Returns NULL if the node took part. */
+/* @all has the parts of all hosts, and @peers those of @group. Returns NULL if
+ * the node took part. */
 static const char *
-why_idle(const ScenarioGroup *group, uint8_t own, uint8_t all)
+why_idle(const ScenarioGroup *group, uint8_t own, uint8_t peers, uint8_t all)
 {
     if (!(own & RAN)) {
         return "it never ran; check its key `after`, and the faults that keep "
@@ -82,9 +84,12 @@ why_idle(const ScenarioGroup *group, uint8_t own, uint8_t all)
          !scenario_script_has_work(&group->script))) {
         return NULL;
     }
-    if ((own & FINISHED) && !(own & WORKED)) {
+    if ((own & FINISHED) && !(own & WORKED) && (all & MET_HOST)) {
         return "its script ends without doing anything; check its conditions, "
                "and that it calls its functions";
+    }
+    if (all & KEPT_DOWN) {
+        return NULL;
     }
     if (!(own & MET_NODE) && (own & CALLED_NODE)) {
         return "it never reached the nodes that it called; check their "
@@ -95,21 +100,31 @@ why_idle(const ScenarioGroup *group, uint8_t own, uint8_t all)
         return "it exchanged no message with another node; check who founds "
                "and joins the cluster in nodes.config, and the links";
     }
-    return !(own & MET_HOST) && (all & MET_HOST)
+    /* The clients may ask only some nodes of a group. */
+    return !(own & MET_HOST) && (all & MET_HOST) &&
+                   (peers & (MET_HOST | MET_NODE)) != MET_HOST
                ? "it exchanged no message; check its program, and the "
                  "addresses that the others use"
                : NULL;
 }
 
 void
-run_nodes_find_idle(const uint8_t *parts, Checks *checks)
+run_nodes_find_idle(const uint8_t *parts, Cell *const *cells, Checks *checks)
 {
     const Scenario *scenario = checks_scenario(checks);
+    g_autofree uint8_t *groups = g_malloc0(scenario->group_count);
+    uint8_t all = parts[0];
 
     for (NodeId id = 1; id <= scenario->node_count; id++) {
-        const ScenarioGroup *group = scenario_node_group(scenario, id);
-        const char *why =
-            group->optional ? NULL : why_idle(group, parts[id], parts[0]);
+        groups[cells[id]->group - scenario->groups] |= parts[id];
+        all |= cells[id]->held_down && !(parts[id] & MET_HOST) ? KEPT_DOWN : 0;
+    }
+    for (NodeId id = 1; id <= scenario->node_count; id++) {
+        const ScenarioGroup *group = cells[id]->group;
+        const char *why = group->optional
+                              ? NULL
+                              : why_idle(group, parts[id],
+                                         groups[group - scenario->groups], all);
         char key[32];
 
         if (why != NULL) {

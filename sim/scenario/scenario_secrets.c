@@ -264,6 +264,14 @@ walk(const YamlNode *root, const YamlNode *node, const char *folder,
                 }
                 add(root, key, content);
             }
+        } else if (g_str_equal(key, "script_file")) {
+            g_autofree char *path = g_canonicalize_filename(text, folder);
+            g_autofree char *code = NULL;
+
+            if (g_file_test(path, G_FILE_TEST_IS_REGULAR) &&
+                g_file_get_contents(path, &code, NULL, NULL)) {
+                guess(root, key, code, SIZE_MAX);
+            }
         } else if (g_str_has_prefix(key, SCENARIO_SECRETS_PREFIX)) {
             add(root, key + strlen(SCENARIO_SECRETS_PREFIX), text);
         } else if (strcmp(key, "password") == 0 ||

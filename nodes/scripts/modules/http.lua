@@ -8,6 +8,8 @@ local http = {CHANNEL = 11}
 
 -- An older connection is not used again, because its server may be closing it.
 local IDLE_MAX = duration("4 s")
+-- These errors say what a key holds: it is missing, or has another version.
+local RESULTS = {[404] = true, [409] = true, [412] = true}
 local idle = {} -- lists of streams, by node or address
 
 local function deadline_of(limit)
@@ -82,7 +84,6 @@ local function take_answer(stream, deadline, method)
   if version == "0" or closes(headers.connection) or headers["transfer-encoding"] and headers["content-length"] then
     stream:close()
   end
-  core.answered(answer.status >= 400 and ("status %d for %s %s"):format(answer.status, method, path) or nil)
   return answer
 end
 
@@ -159,6 +160,8 @@ function http.request(node, method, path, body, options)
   else
     stream:close()
   end
+  core.answered(answer.status >= 400 and ("status %d for %s %s"):format(answer.status, method, path) or nil,
+                RESULTS[answer.status])
   return answer
 end
 

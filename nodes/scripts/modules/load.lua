@@ -148,7 +148,7 @@ local function outcome_of(ok, result, reason)
   if ok and result == nil and type(reason) == "string" then
     return reason == "timeout" and "timeout" or "failed"
   elseif ok then
-    return result == false and "failed" or "ok"
+    return (result == false or result ~= true and core.refused[coroutine.running()]) and "failed" or "ok"
   elseif result:find(": timeout: ", 1, true) or result:find(": timeout$") then
     return "timeout"
   elseif result:find("): failed: ", 1, true) or
@@ -170,7 +170,9 @@ local function perform(run, phase, user, planned)
   -- The run keeps the open operations, because a kill would lose them here.
   core.probe("script", operation[3], core.now() - planned, BEGUN, run.key + user,
              run.grace, phase.rate and run.free == 0 and #run.prefix or 0)
+  core.refused[coroutine.running()] = false
   local outcome = outcome_of(xpcall(operation[1], core.describe, user))
+  core.refused[coroutine.running()] = nil
   record(run, operation[3], outcome, planned, user)
 end
 

@@ -109,19 +109,21 @@ local function exchange(client, commands)
     stream:write(resp.encode{"AUTH", client.options.user or "default", client.options.password})
     local reply, silence = resp.read(stream, math.max(deadline - now(), 0))
     if reply ~= "OK" then
-      core.answered(reply and reply.error or silence)
+      if reply then core.answered(reply.error) end
       return nil, "failed", ("no login at %s (%s)"):format(address, reply and reply.error or silence)
     end
   end
   stream:write(table.concat(pieces))
+  local refusal
   for i = 1, #commands do
     replies[i], why = resp.read(stream, math.max(deadline - now(), 0))
     if why then
       return nil, "timeout",
              ("no answer from %s (%s); it may have happened"):format(address, why)
     end
-    core.answered(type(replies[i]) == "table" and replies[i].error or nil)
+    refusal = refusal or type(replies[i]) == "table" and replies[i].error or nil
   end
+  core.answered(refusal)
   stream.opened_to = address
   table.insert(client.idle, stream)
   return replies

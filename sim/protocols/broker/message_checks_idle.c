@@ -19,7 +19,7 @@ is_refused(const TrackedTopic *topic)
     return refused;
 }
 
-/* A run without dead letters is no sign of a misspelling. */
+/* A topic of dead letters may get its first message late, or in other seeds. */
 static bool
 is_unused(const Tracker *tracker, const char *pattern)
 {

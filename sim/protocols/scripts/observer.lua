@@ -4,7 +4,8 @@
 local core = ...
 local json = require "json"
 
-local watched, invariants, endings = {}, {}, {}
+local watched, invariants, endings, is_latest = {}, {}, {}, {}
+local plain_ipairs = ipairs
 
 local function expect(value, kind)
   if type(value) ~= kind then
@@ -23,6 +24,7 @@ local function watch(name)
         fields[field] = false
       end
     end}}
+    is_latest[watched[name].latest] = true
     core.watch(name)
   end
   return watched[name]
@@ -30,6 +32,11 @@ end
 
 function on(name, handler)
   table.insert(watch(name), expect(handler, "function"))
+end
+
+-- ipairs() stops at the first node without a fact, and so would skip the others.
+function ipairs(list)
+  return (is_latest[list] and pairs or plain_ipairs)(list)
 end
 
 function latest(name)
@@ -96,7 +103,7 @@ excuse, excused, lacks_quorum = core.excuse, core.excused, core.lacks_quorum
 math.random = nil
 
 local function call_all(list, ...)
-  for _, call in ipairs(list) do
+  for _, call in plain_ipairs(list) do
     call(...)
   end
 end
@@ -107,8 +114,8 @@ return {
       values = json.decode(values)
     end
     local watcher = watched[name]
-    for field, known in pairs(watcher.fields) do
-      watcher.fields[field] = known or values[field] ~= nil
+    for field in pairs(values) do
+      watcher.fields[field] = true
     end
     watcher.latest[node] = getmetatable(values) and values or setmetatable(values, watcher.notes)
     call_all(watched[name], values, node)

@@ -475,6 +475,7 @@ finish(void *family, G_GNUC_UNUSED SimTime at)
     Observer *self = family;
     g_autoptr(GString) missing = g_string_new(NULL);
     g_autofree char *text = NULL;
+    bool needed = false;
 
     if (self->lua == NULL || !checks_whole(self->checks)) {
         return;
@@ -491,6 +492,7 @@ finish(void *family, G_GNUC_UNUSED SimTime at)
 
             trace_words_text(missing, name, strlen(name));
             key = g_strconcat("expect.script.", missing->str + from, NULL);
+            needed |= !evidence_is_waived(checks_expect(self->checks), key);
             if (self->fact_count > 0) {
                 checks_lack(self->checks, EVIDENCE_ONCE, key,
                             "the observer waited in vain for the fact %s; "
@@ -506,7 +508,7 @@ finish(void *family, G_GNUC_UNUSED SimTime at)
     }
     text = g_strdup_printf("the observer waited in vain for the fact %s",
                            missing->str);
-    if (self->fact_count == 0) {
+    if (self->fact_count == 0 && (needed || missing->len == 0)) {
         checks_doubt(self->checks, missing->len > 0
                                        ? text
                                        : "the observer asks for no fact: call "

@@ -16,8 +16,8 @@ typedef struct ScriptRan {
 /* Tells checks_lack() of each unused part of the scripts of nodes and clients.
  * @ran is an array of ScriptRan. */
 void script_unused_find(Checks *checks, const GArray *ran);
-/* The same for the marks of one script. @bundle may be NULL. @path is the key of
- * its owner, and ends with a dot. */
+/* The same for the marks of one script. @bundle may be NULL. @path is the key
+ * of its owner, and ends with a dot. */
 void script_unused_find_marks(Checks *checks, const GArray *ran,
                               const char *bundle, const char *path,
                               ScriptRole role);

@@ -60,7 +60,7 @@ results_add_criteria(Results *results, const ResultsRow *row, GError **error)
                          "  ON CONFLICT(key) DO UPDATE SET runs = runs + 1,"
                          "  reason = min(reason, excluded.reason),"
                          "  least = max(least, excluded.least)",
-                         lack->key, lack->why, evidence_runs(lack->need))) {
+                         lack->key, lack->why, MAX(lack->need, 1u))) {
             return false;
         }
     }

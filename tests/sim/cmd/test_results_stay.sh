@@ -102,6 +102,15 @@ echo '!report.html' >>edited/.gitignore
 expect 0 "$seedbed" run s.yaml --out edited
 grep -q report edited.~1~/.gitignore || fail "an edited .gitignore is lost"
 
+# An archive of another run stays.
+expect 1 "$seedbed" run s.yaml --out packed $bad
+expect 0 "$seedbed" pack packed
+expect 0 "$seedbed" pack packed
+kept packed.tar.gz
+expect 0 "$seedbed" run s.yaml --out packed
+expect 0 "$seedbed" pack packed
+told pack file 'packed.tar.gz.~1~'
+
 # The work on a failure stays, although the failure comes again.
 expect 1 "$seedbed" run s.yaml --out work $bad
 for _ in 1 2; do

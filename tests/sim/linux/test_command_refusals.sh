@@ -58,6 +58,7 @@ compile does.c does
 cat >s.yaml <<'YAML'
 duration: 5 s
 nodes: {count: 1, command: sleep 100, share: [does], log: {violation: corrupt}}
+expect: {may_idle: [nodes.log.violation]}
 YAML
 # exit code, command, options
 node() {

@@ -43,7 +43,7 @@ clients:
     script: |
       print(connect("db:81"))
       print(pcall(connect, "api-3:80"))
-expect: {may_idle: [clients.1]}  # Both of its connections are meant to fail.
+expect: {may_idle: [clients.1, nodes]}  # Both of its connections are meant to fail.
 end_when: [clients]
 END
 run 0

@@ -77,6 +77,7 @@ nodes:
     - {count: 1, program: echo}
     - {count: 1, command: free -m; sleep 9}
     - {count: 1, command: free -m; sleep 9, memory: 64 MiB}
+expect: {may_idle: [nodes]}
 END
 run 0
 printed_times 1 'Mem: +8192 '

@@ -111,7 +111,7 @@ views 2 "$crash" 'criteria: [not-all-know-mean <= 30 s]' "$1"
 views 2 "$crash" 'criteria: [unsuspected-mean <= 30 s]'
 has 'unsuspected_mean_ns=17500000...'
 # A short pause does not excuse the last member that has not heard of a crash.
-views 0 "$crash, {at: 7 s, kind: pause, nodes: n2, for: 1 ns}" '' "$@"
+views 0 "$crash, {at: 7 s, kind: pause, nodes: n2, for: 1 ms}" '' "$@"
 grep -Eq '"all_know_max_ns" : 65[0-9]{8}' "$folder/run/run.json" || fail "node 2 was excused"
 views 0 "$crash, {at: 7 s, kind: crash, nodes: n2, for: 1 ms}" '' "$1" "$2"
 has failures_known=0

@@ -116,7 +116,6 @@ script|clients.0.script=load{users = 1, duration = "1 s", think = "100 ms", mix 
 raft|nodes={count: 4, program: raft-kv, config: {founders: 3}}|nodes.n4|no message with another node
 raft|faults.timed=[{at: 1001 ms, kind: pause, nodes: n1, for: 2000 ns}]|faults.timed.0|lasts less than 1 ms
 checks|nodes.groups.0.config.serves=false|nodes.n2|its script ends without doing anything
-checks|clients.0.config.servers=1|nodes.n2|node 2 .server. took no part: it exchanged no message
 checks|clients.0.config.crash=3|clients.0.script.faults.0|checks.yaml:17: this fault never ran
 checks|clients.0.config.reads=0|clients.0.script.checks.1|checks.yaml:20: this check never ran
 broker|clients.1.config.topics=dead.jobs.other|clients.1|but got no message
@@ -130,6 +129,16 @@ says 'the clients only wrote'
 expect 2 "$seedbed" run raft.yaml --no-out --set faults=null --set 'expect.criteria=[failover-time <= 1 s]'
 says 'failover-time <= 1 s: not judged'
 
+expect 0 "$seedbed" run checks.yaml --no-out --set clients.0.config.servers=1
+expect 2 "$seedbed" run checks.yaml --no-out --set 'nodes.groups.1={name: spare, count: 1, script: receive()}'
+says 'node 3 .spare. took no part: it exchanged no message'
+
+# A branch for errors need not run, and ipairs() skips no node of latest().
+expect 0 "$seedbed" run raft.yaml --no-out --set faults=null \
+    --set 'clients=[{script: "\nlocal ok, why = pcall(sleep, 1) if not ok then assert(why) end"}]'
+sed 's/pairs(asked)/ipairs(asked)/; s/id = 1,/id = 2,/; s/crash: 1/crash: 2/; s/one.by == 0/one.by == 3/' checks.yaml >second.yaml
+expect 1 "$seedbed" run second.yaml --no-out
+says 'not true: a client asks'
 sed 's/pairs(asked)/pairs({})/' checks.yaml >empty.yaml
 expect 2 "$seedbed" run empty.yaml --no-out
 says 'empty.yaml:27: this check never ran'
@@ -183,13 +192,16 @@ says 'waited in vain for the fact answered'
 
 requires_commands
 requires busybox
+expect 1 "$seedbed" run linux.yaml --no-out --set 'expect.criteria=[load_get_failed <= 0]' --set 'clients=[{start: 1 s, script:
+  "load{users = 1, duration = [[1 s]], think = [[100 ms]], mix = {get = function() return require[[http]].request([[n1:80]], [[PUT]], [[/]]) end}}"}]'
+says 'load_get_ok 0'
 slips <<'EOF'
 linux|clients.0.variables.URL=n1:81/index.html|clients.0|check its host names, ports
 linux|clients.0.variables.URL=n1/other.html|clients.0|each request was refused, such as .*404
-linux|clients=[{start: 1 s, script: 'require("http").get("n1:80", "/other.html")'}]|clients.0|each request was refused, as with status 404
+linux|clients=[{start: 1 s, script: 'require("http").get("n1:80", "/other.html")'}]|clients.0|each request was refused, as with status 404 for GET /other.html
 linux|nodes={count: 1, log: {violation: bad}, command: "echo hello >index.html; busybox httpd -fv 2>log"}|nodes.log.violation|printed no line
 linux|nodes={groups: [{name: web, count: 1, command: "echo hello >index.html; busybox httpd -f"}, {name: copy, count: 1, command: "busybox wget http://n1:81/; sleep 9"}]}|nodes.n2|never reached the nodes that it called
 linux|nodes.log.leader=is the leader|nodes.log.leader|no line matches nodes.log.leader
-linux|nodes={groups: [{name: web, count: 1, command: "echo hello >index.html; busybox httpd -f"}, {name: spare, count: 1, command: echo}]}|nodes.groups.1.command|ends with status 0 right after its start
+linux|nodes={groups: [{name: web, count: 1, command: "echo hello >index.html; busybox httpd -f"}, {name: spare, count: 1, command: echo}]}|nodes.groups.1.command, nodes.n2|ends with status 0 right after its start
 linux|faults.timed=[{at: 0 s, kind: crash, nodes: n1, after: rename *}]|faults.timed.0|never struck
 EOF

@@ -43,7 +43,7 @@ nodes: {count: 5, config: {founders: "3"}}
 clients:
   - {rate: 20/s}
   - {program: members, start: 1 s, think: 9 s, config: {add: 4, remove: 1}}
-expect: {caught_up_within: 1 s, criteria: [consistent, converged]}
+expect: {caught_up_within: 1 s, criteria: [consistent, converged], may_idle: [nodes]}
 EOF
 expect 0 "$seedbed" run replace.yaml --out replace --trace text
 says 'ok consistent'

@@ -79,7 +79,7 @@ nodes:
       count("steps")
       send(me.id % 3 + 1, token)
     end
-expect: {criteria: [steps >= 100]}
+expect: {criteria: [steps >= 100], may_idle: [nodes.n4]}
 END
 # Node 4 is not part of the ring.
 idle='{at: 1 s, kind: pause, nodes: n4}'

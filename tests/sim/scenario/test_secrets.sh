@@ -97,3 +97,13 @@ for set in nodes.variable.DB_PASSWORD=zebraTypo1 'nodes.variables={API_TOKEN: ze
     expect 254 "$seedbed" run own.yaml --no-out --set "$set"
     if ! grep -qF '***' stderr || grep -q zebra stderr; then fail "$set: $(cat stderr)"; fi
 done
+
+# A run folder has each script as a file.
+cat >lua.yaml <<'END'
+nodes: {count: 1, script: return}
+clients: [{script: 'local password = "zebraInScript7" error("x")'}]
+END
+expect 1 "$seedbed" run lua.yaml --out lua
+expect 0 "$seedbed" pack lua
+tar -xOzf lua.tar.gz >unpacked
+expect 1 grep -a zebraIn unpacked

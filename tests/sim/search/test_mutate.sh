@@ -43,6 +43,7 @@ clients:
         assert(not config.checks or answer.count == count and not more)
         if config.crashes then fault{kind = "crash", nodes = "n1", ["for"] = "10 ms"} end
       end
+expect: {may_idle: [clients.0.script.faults]}
 END
 mutate 0 store.yaml
 for mutation in early-sync:all no-sync:log-N-N lost-file:log-N-N lost-timer:all \

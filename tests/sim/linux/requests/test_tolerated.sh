@@ -15,6 +15,7 @@ nodes:
     - {name: worker, count: 1, command: sleep 999}
 clients: [{command: python3 -S runner.py, share: [runner.py, lean.py, tests], variables: {STYLE: tap}}]
 faults: {timed: [{at: 2 s, kind: kill, nodes: store, for: 2 s}]}
+expect: {may_idle: [nodes.n2]}
 END
 pause=--set=faults.timed.0.kind=pause
 worker=--set=faults.timed.0.nodes=worker
@@ -160,7 +161,7 @@ sweep() {
 # A runner that names only failures: the test has held in the other runs.
 echo 'at(3); ask("GET /old")' >tests
 sweep 0 --seeds 1..1 --vary faults.timed.0.at=2s,9s --set clients.0.variables.STYLE=dots \
-    --set 'expect.may_idle=[faults.timed.0]' # The run ends before 9 s.
+    --set 'expect.may_idle=[faults.timed.0,nodes.n2]' # The run ends before 9 s.
 says '^ +1 +0 +1  test: t.py::t2$'
 # Faults have to meet the tests.
 echo 'at(5); ask("GET /old")' >tests
