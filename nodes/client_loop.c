@@ -19,6 +19,8 @@
 /* Requests share a SEND until it fills a packet. A simulated SEND arrives in
  * one piece, so the first would otherwise wait for the last. */
 #define SEND_BYTES 1400u
+/* The first requests of a connection; about TCP's first window. */
+#define FIRST_BYTES 16384u
 
 static void send_parts(ClientLoop *loop, Effects *fx);
 static void on_link(ClientLoop *loop, const Input *input, Effects *fx);
@@ -146,7 +148,8 @@ do_what_is_due(ClientLoop *loop, Effects *fx)
     while (loop->processes->len > 0 && process_in(loop, 0)->wake <= loop->now) {
         unsigned number = g_array_index(loop->order, unsigned, 0);
         const Process *process = process_at(loop, number);
-        SimTime patient_until = process->sent_at + loop->patience;
+        SimTime patient_until =
+            MAX(process->sent_at, loop->heard_at) + loop->patience;
         bool sent = process->state == PROCESS_SENT;
         bool late = sent && loop->now >= patient_until;
 
@@ -368,40 +371,39 @@ wait_to_send(ClientLoop *loop, unsigned number)
     }
 }
 
+static bool
+is_stale(const ClientLoop *loop, const Process *process)
+{
+    return process->stale_at <= loop->now ||
+           process->deadline <= loop->now + 2 * loop->took;
+}
+
 /* Orders the waiting calls: the oldest goes first, unless half of its time is
- * over. Such calls would mostly be answered too late, so they go last, and the
- * newest of them first. */
+ * over, or too little is left. Such calls would mostly be answered too late, so
+ * they go last, and the newest of them first. */
 static int
 compare_waiting(gconstpointer one, gconstpointer other, gpointer data)
 {
     const ClientLoop *loop = data;
     const Process *left = process_at(loop, *(const unsigned *)one);
     const Process *right = process_at(loop, *(const unsigned *)other);
-    bool stale = left->stale_at <= loop->now;
+    bool stale = is_stale(loop, left);
     int order = (left->id > right->id) - (left->id < right->id);
 
-    if (stale != (right->stale_at <= loop->now)) {
+    if (stale != is_stale(loop, right)) {
         return stale ? 1 : -1;
     }
     return stale ? -order : order;
 }
 
-/* Returns how many requests may leave now. Each answer of a busy node allows
- * two, and the quota doubles until the node refuses again. */
+/* Returns how many more requests may be unanswered. */
 static unsigned
-take_quota(ClientLoop *loop)
+room_of(const ClientLoop *loop)
 {
-    unsigned most = loop->quota + loop->credit;
+    unsigned most = loop->window / WINDOW_PARTS;
 
-    loop->credit = 0;
-    if (loop->quota == 0 || most >= loop->waiting->len) {
-        loop->quota = 0;
-        return loop->waiting->len;
-    }
-    g_array_sort_with_data(loop->waiting, compare_waiting, loop);
-    loop->quota *= 2;
-    loop->send_at = loop->now + BACKOFF;
-    return most;
+    return loop->pace <= PACE_CONNECTED ? UINT_MAX
+                                        : most - MIN(loop->sent, most);
 }
 
 /* Requests of one step leave together if they go into a stream: each delivery
@@ -415,7 +417,21 @@ send_requests(ClientLoop *loop, Effects *fx)
     if (!loop->connected || loop->leaving || loop->now < loop->send_at) {
         return;
     }
-    most = take_quota(loop);
+    if (loop->pace == PACE_CONNECTED && loop->waiting->len > 0) {
+        unsigned first = g_array_index(loop->waiting, unsigned, 0);
+        size_t each = MAX(process_at(loop, first)->request.size, 16);
+
+        loop->pace = PACE_STARTS;
+        loop->window = (unsigned)MAX(FIRST_BYTES / each, 4) * WINDOW_PARTS;
+    }
+    most = room_of(loop);
+    if (most > loop->waiting->len && loop->served > loop->sent) {
+        loop->pace = PACE_FREE;
+    } else if (most > 0 && most < loop->waiting->len &&
+               loop->now >= loop->sorted_at + BACKOFF) {
+        g_array_sort_with_data(loop->waiting, compare_waiting, loop);
+        loop->sorted_at = loop->now;
+    }
     while (done < loop->waiting->len && most > 0) {
         unsigned number = g_array_index(loop->waiting, unsigned, done++);
         Process *process = process_at(loop, number);
@@ -479,7 +495,13 @@ client_loop_end_at(ClientLoop *loop, uint64_t id, ClientOutcome outcome,
         process->doubtful && !process->exact) {
         outcome = CLIENT_INFO;
     }
-    loop->credit += loop->quota > 0 ? 2 : 0;
+    loop->took = loop->now - MIN(process->sent_at, loop->now);
+    loop->served++;
+    if (loop->pace > PACE_CONNECTED) {
+        loop->window += loop->pace == PACE_STARTS   ? 3 * WINDOW_PARTS
+                        : loop->served > loop->sent ? WINDOW_PARTS
+                                                    : 1;
+    }
     finish(loop, (unsigned)number, outcome, value, fx);
 }
 
@@ -494,10 +516,12 @@ client_loop_retry(ClientLoop *loop, uint64_t id, NodeId node)
     loop->sent--;
     wait_to_send(loop, (unsigned)number);
     if (node == loop->search.server || loop->lane.node != 0) {
-        if (loop->send_at <= loop->now) {
+        if (loop->sent == 0) {
             loop->send_at = loop->now + BACKOFF;
         }
-        loop->quota = 1;
+        loop->window = MAX(loop->sent, 1) * WINDOW_PARTS;
+        loop->served = 0;
+        loop->pace = PACE_REFUSED;
         loop->busy_until = loop->now + loop->timeout;
         reset_patience(loop);
     } else {
@@ -573,6 +597,7 @@ take_answer(ClientLoop *loop, uint64_t id)
     if (process->state != PROCESS_SENT || process->id != id) {
         return -1;
     }
+    loop->heard_at = loop->now;
     note_wait(loop, loop->now - MIN(process->sent_at, loop->now));
     reset_patience(loop);
     return (int)number;
@@ -634,6 +659,7 @@ go_to(ClientLoop *loop, NodeId node, Effects *fx)
     if (loop->opening) {
         loop->opened_at = loop->now;
         loop->number++;
+        loop->pace = PACE_CONNECTED;
         effects_open(fx, link_of(loop));
     }
 }
@@ -648,8 +674,7 @@ leave(ClientLoop *loop, NodeId next, Effects *fx)
     }
     loop->opening = loop->connected = loop->leaving = loop->broken = false;
     loop->send_at = 0;
-    /* The next node is probably just as busy. */
-    loop->quota = loop->now < loop->busy_until;
+    loop->served = 0;
     for (unsigned i = 0; loop->sent > 0 && i < loop->processes->len; i++) {
         Process *process = process_at(loop, i);
 
@@ -680,7 +705,7 @@ set_timer(ClientLoop *loop, Effects *fx)
         wake = MIN(wake, loop->opened_at + loop->patience);
     } else if (!loop->connected) {
         wake = MIN(wake, needs_node(loop) ? loop->connect_at : SIM_NEVER);
-    } else if (!loop->leaving && loop->waiting->len > 0) {
+    } else if (!loop->leaving && loop->waiting->len > 0 && room_of(loop) > 0) {
         wake = MIN(wake, loop->send_at);
     }
     if (wake != loop->wake_at) {

@@ -13,7 +13,7 @@
  * scenario's clients[].rate, think, outstanding, timeout, start and stop. In
  * clients[].config it has two settings of its own:
  *
- *     retry    How long a node may be silent before another one is asked
+ *     retry    How long a node may answer nothing before another one is asked
  *              (default 250 ms). Each further node has twice as much time, up
  *              to half of clients[].timeout, until one answers. A request that
  *              cannot be repeated is not given up before clients[].timeout.
@@ -113,8 +113,8 @@ void client_loop_end_at(ClientLoop *loop, uint64_t id, ClientOutcome outcome,
 /* The node refused call @id, which has certainly not happened. The loop sends
  * it to @node, or to any other one if that is 0, as soon as the node has
  * answered the rest. If @node is the same one, it is busy: after a pause, it is
- * asked again. The loop then sends few requests, and more with each answer.
- * Calls with less than half of their time left go last. */
+ * asked again. The loop then keeps only as many requests open as the node took,
+ * and more with each answer. Calls with too little time left go last. */
 void client_loop_retry(ClientLoop *loop, uint64_t id, NodeId node);
 /* The node does not know whether call @id has happened. If that is `exact`, the
  * loop sends it to another node; otherwise it ends as CLIENT_INFO. */

@@ -11,6 +11,8 @@
 
 /* The pause before a node is asked again, or another one. */
 #define BACKOFF (20 * SIM_MS)
+/* While a node refuses requests, so many answers allow one more of them. */
+#define WINDOW_PARTS 8u
 
 typedef enum ProcessState {
     PROCESS_IDLE,
@@ -18,6 +20,15 @@ typedef enum ProcessState {
     PROCESS_WAITING, /* its request is to be sent */
     PROCESS_SENT,    /* and not answered yet */
 } ProcessState;
+
+/* Requests should wait in the loop, where the late ones can go last, and not in
+ * a connection. So a window limits them until none waits. */
+typedef enum Pace {
+    PACE_FREE,
+    PACE_CONNECTED, /* nothing is sent yet */
+    PACE_STARTS,    /* the window grows as fast as TCP's */
+    PACE_REFUSED,   /* it is what the node took, and grows slowly */
+} Pace;
 
 typedef struct Process {
     ProcessState state;
@@ -77,11 +88,14 @@ struct ClientLoop {
     SimTime connect_at;
     SimTime opened_at;  /* when the loop asked for the stream */
     SimTime send_at;    /* the node is busy: nothing is sent before */
+    SimTime heard_at;   /* the last answer */
     SimTime busy_until; /* the node was busy: it gets more patience */
-    /* After a refusal, at most `quota` and `credit` requests leave in each
-     * BACKOFF, until none waits. Otherwise `quota` is 0. */
-    unsigned quota, credit;
-    SimTime patience; /* a node that is silent for so long is left */
+    Pace pace;
+    unsigned window;   /* unanswered requests, in WINDOW_PARTS; see Pace */
+    unsigned served;   /* calls since the last refusal */
+    SimTime took;      /* the last served call, from its sending */
+    SimTime sorted_at; /* of `waiting` */
+    SimTime patience;  /* a node that is silent for so long is left */
 };
 
 static inline Process *

@@ -8,7 +8,6 @@
 #include "nodes/broker/broker_snapshot.h"
 #include "nodes/broker/broker_topic.h"
 #include "nodes/hash.h"
-#include "nodes/raft/raft_headway.h"
 #include "nodes/raft/raft_monitor.h"
 #include "nodes/raft/raft_transfer.h"
 #include "nodes/raft/raft_witness.h"
@@ -595,7 +594,9 @@ broker_cluster_may_serve(const BrokerCluster *cluster)
 size_t
 broker_cluster_batch_max(const BrokerCluster *cluster)
 {
-    return cluster != NULL ? raft_headway_batch_max(cluster->raft) : SIZE_MAX;
+    return cluster != NULL ? controller_batch_max(&cluster->raft->controller,
+                                                  cluster->raft->now, 0)
+                           : SIZE_MAX;
 }
 
 uint64_t

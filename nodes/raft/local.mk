@@ -1,10 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 libnodes_a_SOURCES += %D%/raft.c %D%/raft.h
 libnodes_a_SOURCES += %D%/raft_election.c %D%/raft_election.h
-libnodes_a_SOURCES += %D%/raft_flow.c %D%/raft_flow.h
+libnodes_a_SOURCES += %D%/controller.c %D%/controller.h
 libnodes_a_SOURCES += %D%/raft_follower.c
-libnodes_a_SOURCES += %D%/raft_backlog.c %D%/raft_backlog.h
-libnodes_a_SOURCES += %D%/raft_headway.c %D%/raft_headway.h
+libnodes_a_SOURCES += %D%/raft_samples.c %D%/raft_samples.h
 libnodes_a_SOURCES += %D%/raft_idle.c %D%/raft_idle.h
 libnodes_a_SOURCES += %D%/raft_invariants.c %D%/raft_invariants.h
 libnodes_a_SOURCES += %D%/raft_install.c %D%/raft_install.h

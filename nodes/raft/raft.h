@@ -16,7 +16,7 @@
  *
  * - raft_election: roles and votes
  * - raft_replication: the leader and its followers
- * - raft_flow: how many bytes a follower gets ahead of its answers
+ * - controller, raft_samples: admitting requests, giving way, and windows
  * - raft_pace: batches for idle learners
  * - raft_members: who belongs to the cluster, and who votes
  * - raft_members_change: how a leader adds and removes members
@@ -43,8 +43,8 @@
 #include "nodes/frame.h"
 #include "nodes/node_set.h"
 #include "nodes/quantity.h"
-#include "nodes/raft/raft_flow.h"
 #include "nodes/raft/raft_live.h"
+#include "nodes/raft/controller.h"
 #include "nodes/raft/raft_log.h"
 #include "nodes/raft/raft_members.h"
 #include "nodes/raft/raft_wire.h"
@@ -61,10 +61,8 @@
 #define RAFT_GAP_REFUSALS 3u
 /* A loss shrinks the window of a follower, but not below so many messages. */
 #define RAFT_WINDOW_MIN 8u
-/* The most unanswered AppendRequests on a stream, and chunks of a snapshot.
- * They are large. */
-#define RAFT_STREAM_INFLIGHT_MAX 4u
-#define RAFT_CHUNKS_AHEAD        4u
+/* The most unanswered chunks of a snapshot. */
+#define RAFT_CHUNKS_AHEAD 4u
 /* Heartbeats without progress until a follower is asked for the entries that
  * went over a stream, or a snapshot is offered again. */
 #define RAFT_QUIET_HEARTBEATS 40u
@@ -197,7 +195,7 @@ typedef struct RaftAnswer {
     RaftMessage message;
 } RaftAnswer;
 
-/* What the leader saw at its last look at a member, for raft_headway.h. */
+/* What the leader saw at its last look at a member, for raft_samples.h. */
 typedef struct RaftHeadway {
     uint64_t position; /* changes when it takes entries or a chunk */
     uint64_t wanted;   /* the leader's last index */
@@ -208,41 +206,18 @@ typedef struct RaftHeadway {
     SimTime slow_at;   /* its disk was last seen to be slow; 0: never */
 } RaftHeadway;
 
-/* How well the leader serves in its term, for raft_headway.h. */
-typedef struct RaftService {
-    SimTime looked_at;
-    uint64_t commit;    /* at the last look */
-    uint64_t wanted[2]; /* its last index then, and at the look before */
-    bool waited;        /* the last look found entries of the one before */
-    bool slow;          /* it has seen a backlog since */
-    SimTime bad_since;  /* 0: it serves well, or no other node could */
-    SimTime bad_at;
-    bool own_disk;       /* it was late at that time */
-    SimTime stays_until; /* it has done no better than the leader before */
-} RaftService;
-
-/* At a heartbeat, the entries up to @index had not reached a quorum. */
+/* At a heartbeat, the log ended at @index. */
 typedef struct RaftMark {
     uint64_t index;
     SimTime at;
+    bool late;  /* the mark before it was committed late */
+    bool waits; /* @index was not committed then */
 } RaftMark;
-
-#define RAFT_MARKS_MAX 16u
-
-/* See raft_backlog.h. */
-typedef struct RaftBacklog {
-    RaftMark marks[RAFT_MARKS_MAX]; /* the oldest first */
-    unsigned count;
-    uint64_t arrived; /* the last entry that had reached a quorum */
-    bool alone;    /* the first mark is of an entry that had none before it */
-    SimTime floor; /* how long an entry took that met no queue */
-    bool builds;
-} RaftBacklog;
 
 /* An AppendRequest that is not answered. */
 typedef struct RaftInflight {
     uint64_t index; /* its last one */
-    uint64_t sent;  /* RaftFlow.sent after it */
+    uint64_t sent;  /* ControllerLink.sent after it */
 } RaftInflight;
 
 /* What a candidate or leader keeps about each node. */
@@ -263,7 +238,7 @@ typedef struct RaftPeer {
     /* The limit of inflight_count. A loss shrinks it. It is reset once the
      * leader has sent all its entries. */
     unsigned window;
-    RaftFlow flow;
+    ControllerLink flow;
     uint64_t gap_index; /* the last gap that it reported, and how often */
     unsigned gap_refusals;
     uint64_t empty_sequence;    /* of the last heartbeat */
@@ -413,8 +388,6 @@ typedef struct Raft {
     SimTime timer_base;     /* when the current election timeout began */
     SimTime timeout;        /* its length; 0: not drawn yet */
     SimTime leader_heard_at;
-    SimTime stalled_at; /* see raft_headway.h */
-    unsigned gave_way_count;
     uint64_t slow_term; /* it last gave way in this term, for its slow disk */
     bool
         watches_leader; /* idle_heartbeat is set; the leader's stream is open */
@@ -429,6 +402,7 @@ typedef struct Raft {
     /* Leader: hands over to this voter until @transfer_by; 0: it does not. */
     NodeId transfer_to;
     SimTime transfer_by, transfer_sent;
+    bool yields;      /* if that fails, it steps down */
     bool transferred; /* candidate: because a leader has handed over */
     /* Follower: AppendRequests that arrived too early, by previous_index. Their
      * bodies are kept. A place is empty if the body has no owner. */
@@ -455,9 +429,8 @@ typedef struct Raft {
     bool offers_upgrade;
     /* The first release lacks this program, so no member can be that old. */
     bool is_new_program;
-    SimTime trial_until; /* a leader gave way to see if another does better */
-    RaftService service;
-    RaftBacklog backlog;
+    Controller controller;
+    RaftMark mark;
     SimTime heartbeat_at;     /* when RAFT_TIMER_HEARTBEAT is due */
     SimTime late_until;       /* before this time, the leader's CPU is behind */
     bool paces_learners;      /* see raft_pace.h; the state machine sets it */

@@ -7,10 +7,10 @@
 
 #include "nodes/bugs.h"
 #include "nodes/probes.h"
-#include "nodes/raft/raft_headway.h"
 #include "nodes/raft/raft_idle.h"
 #include "nodes/raft/raft_read.h"
 #include "nodes/raft/raft_replication.h"
+#include "nodes/raft/raft_samples.h"
 #include "nodes/raft/raft_storage.h"
 
 #define FOUNDING_TERMS 4u /* split votes that founders leave to chance */
@@ -32,11 +32,50 @@ static void set_timer(const Raft *raft, SimTime deadline, Effects *fx);
 static SimTime draw_timeout(Raft *raft, Effects *fx);
 static void tell_role(Raft *raft, Effects *fx);
 
+static bool
+gave_way(const Raft *raft)
+{
+    return controller_gave_way(&raft->controller, raft_samples_time(raft));
+}
+
+/* Returns how much longer than usual this node waits before it stands. If all
+ * links are slow, the votes of a trial may take longer than usual. */
+static SimTime
+yield_delay(const Raft *raft)
+{
+    unsigned timeouts = gave_way(raft)
+                            ? CONTROLLER_DELAY
+                            : raft->role == RAFT_CANDIDATE &&
+                                  raft->now < raft->controller.trial_until;
+
+    return timeouts * raft->settings.election_timeout.high;
+}
+
+void
+raft_election_yield(Raft *raft)
+{
+    g_assert(raft->role == RAFT_FOLLOWER);
+    if (gave_way(raft) && raft->settings.pre_vote &&
+        !BUG(RAFT_SLOW_LEADER_RETURNS)) {
+        raft_election_wait(raft);
+    }
+}
+
+/* Returns true if this node gave way for its slow disk, and knows of no later
+ * leader. Its vote would come too late for any candidate. So it grants no
+ * pre-vote, and if the others elect nobody without it, it stands itself. */
+static bool
+abstains(const Raft *raft)
+{
+    return gave_way(raft) && raft_members_may_stand(raft) &&
+           raft_log_term(&raft->log, raft->log.last_index) == raft->slow_term;
+}
+
 void
 raft_election_timer(Raft *raft, Effects *fx)
 {
     SimTime base = raft->timer_base + raft_idle_patience(raft) +
-                   raft_headway_delay(raft) + founding_delay(raft);
+                   yield_delay(raft) + founding_delay(raft);
     SimTime least = base + raft->settings.election_timeout.low;
 
     if (raft->role == RAFT_LEADER) {
@@ -107,7 +146,7 @@ raft_election_request(Raft *raft, NodeId from, const RaftMessage *m,
          * nothing has to be durable. If the answer is yes, it has the term that
          * was asked for. */
         grant = m->term > raft->term && current && !hears_leader(raft) &&
-                (!raft_headway_abstains(raft) ||
+                (!abstains(raft) ||
                  m->vote_request.last_log_term > raft->slow_term) &&
                 !RAFT_BUGGIFY(raft, REFUSE_PRE_VOTE, fx);
         raft_send(raft, from,
@@ -119,7 +158,7 @@ raft_election_request(Raft *raft, NodeId from, const RaftMessage *m,
     }
     if (m->term > raft->term) {
         raft_election_follow(raft, m->term, 0, fx);
-        raft_headway_wait(raft);
+        raft_election_yield(raft);
     }
     /* Raft Fig. 2, RequestVote: one vote in each term, for the first candidate
      * that asks and whose log is at least as complete. */
@@ -157,7 +196,9 @@ raft_election_reply(Raft *raft, NodeId from, const RaftMessage *m, Effects *fx)
              m->term == raft->term)) {
             granted(raft, from, fx);
         } else if (from == raft->leader && m->term == raft->term + 1) {
-            raft_headway_begin_trial(raft);
+            raft->controller.trial_until =
+                raft->now +
+                CONTROLLER_TRIAL * raft->settings.election_timeout.high;
         }
         return;
     }
@@ -207,14 +248,14 @@ raft_election_follow(Raft *raft, uint64_t term, NodeId leader, Effects *fx)
     if (was_leader && term > raft->term) {
         SOMETIMES(fx, RAFT_LEADER_DEPOSED);
     }
-    delay = raft_headway_delay(raft);
+    delay = yield_delay(raft);
     raft->role = RAFT_FOLLOWER;
     raft->leader = leader;
     /* A beaten candidate keeps its deadline. An earlier one may have passed,
      * and then no random wait would keep it from splitting the next vote. */
     if (leader == 0 && !BUG(RAFT_BEATEN_STANDS_EARLY)) {
-        g_assert(delay >= raft_headway_delay(raft));
-        raft->timer_base += delay - raft_headway_delay(raft);
+        g_assert(delay >= yield_delay(raft));
+        raft->timer_base += delay - yield_delay(raft);
     }
     if (term > raft->term || (BUG(RAFT_TERM_GOES_BACK) && term < raft->term)) {
         set_term(raft, term, 0, fx);
@@ -232,6 +273,12 @@ raft_election_follow(Raft *raft, uint64_t term, NodeId leader, Effects *fx)
 void
 raft_election_now(Raft *raft, Effects *fx)
 {
+    /* After an older announcement, this is the handover of an operator. */
+    if (raft->controller.trial_until <
+        raft->now +
+            (CONTROLLER_TRIAL - 2) * raft->settings.election_timeout.high) {
+        raft->controller.trial_until = 0;
+    }
     campaign(raft, false, fx);
     raft->transferred = true;
 }
@@ -294,7 +341,7 @@ check_quorum(Raft *raft, Effects *fx)
     if (quorum_heard + raft->settings.election_timeout.high < raft->now) {
         SOMETIMES(fx, RAFT_LEADER_WITHOUT_QUORUM);
         raft_election_follow(raft, raft->term, 0, fx);
-    } else if (raft_headway_gives_way(raft, fx) ||
+    } else if (raft_samples_give_way(raft, fx) ||
                RAFT_BUGGIFY(raft, STEP_DOWN, fx)) {
         raft_election_follow(raft, raft->term, 0, fx);
     }

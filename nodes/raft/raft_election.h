@@ -28,5 +28,9 @@ void raft_election_now(Raft *raft, Effects *fx);
 void raft_election_start(Raft *raft, Effects *fx);
 /* Sends VoteRequests as soon as a SYNC covers this node's own vote. */
 void raft_election_flush(Raft *raft, Effects *fx);
+/* If this node gave way, its delay begins again. Call it when the others show
+ * that they do not need it yet: they still get its messages, or one of them has
+ * won a pre-vote. */
+void raft_election_yield(Raft *raft);
 
 #endif

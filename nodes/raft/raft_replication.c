@@ -6,13 +6,12 @@
 #include "nodes/bugs.h"
 #include "nodes/cold.h"
 #include "nodes/probes.h"
-#include "nodes/raft/raft_backlog.h"
 #include "nodes/raft/raft_election.h"
-#include "nodes/raft/raft_headway.h"
 #include "nodes/raft/raft_idle.h"
 #include "nodes/raft/raft_install.h"
 #include "nodes/raft/raft_pace.h"
 #include "nodes/raft/raft_read.h"
+#include "nodes/raft/raft_samples.h"
 #include "nodes/raft/raft_storage.h"
 #include "nodes/raft/raft_witness.h"
 
@@ -45,8 +44,9 @@ raft_replication_start(Raft *raft, Effects *fx)
 {
     raft->sequence = 0;
     raft->transfer_to = 0;
-    raft->service = (RaftService){.looked_at = raft->now};
-    raft->backlog = (RaftBacklog){0};
+    raft->yields = false;
+    controller_lead(&raft->controller, raft_samples_time(raft));
+    raft->mark = (RaftMark){};
     for (NodeId id = 1; id <= raft->node_count; id++) {
         raft_replication_meet(raft, id);
     }
@@ -70,7 +70,7 @@ raft_replication_meet(Raft *raft, NodeId id)
     peer->answered_sequence = 0;
     peer->inflight_first = peer->inflight_count = 0;
     peer->window = (unsigned)raft->settings.inflight_max;
-    peer->flow = (RaftFlow){};
+    peer->flow = (ControllerLink){};
     peer->heard_at = raft->now;
     peer->sent_at = 0;
     peer->received_index = peer->stream_asked = 0;
@@ -138,7 +138,7 @@ raft_replication_heartbeat(Raft *raft, Effects *fx)
 {
     SimTime recent = raft->settings.heartbeat / 2;
     SimTime timeout = raft->settings.election_timeout.high;
-    bool to_all;
+    bool to_all, late;
 
     if (raft->role != RAFT_LEADER && BUG(RAFT_DEPOSED_HEARTBEAT)) {
         for (NodeId id = 1; id <= raft->node_count; id++) {
@@ -155,7 +155,7 @@ raft_replication_heartbeat(Raft *raft, Effects *fx)
         !BUG(RAFT_LATE_LEADER_PIPELINES)) {
         raft->late_until = raft->now + LATE_TIMEOUTS * timeout;
     }
-    raft_backlog_sample(raft);
+    late = raft_samples_are_late(raft);
     to_all = !raft->paces_learners || raft_pace_heartbeat(raft, fx);
     for (unsigned i = 0; i < raft->configuration->count; i++) {
         NodeId id = raft->configuration->members[i].id;
@@ -172,7 +172,7 @@ raft_replication_heartbeat(Raft *raft, Effects *fx)
         if (peer->sent_at + recent > raft->now &&
             peer->mode == RAFT_REPLICATE &&
             !RAFT_BUGGIFY(raft, HEARTBEAT_EXTRA, fx)) {
-            if (!peer->idle && raft_backlog_is_unsure(raft)) {
+            if (!peer->idle && late) {
                 raft_replication_ask(raft, id, fx);
             }
             continue;
@@ -233,7 +233,7 @@ raft_replication_reply(Raft *raft, NodeId from, const RaftMessage *m,
         raft_election_follow(raft, m->term, 0, fx);
     }
     if (raft->role == RAFT_FOLLOWER && m->term == raft->term) {
-        raft_headway_wait(raft);
+        raft_election_yield(raft);
     }
     if (raft->role != RAFT_LEADER ||
         (m->term < raft->term && !BUG(RAFT_OLD_REPLY_COUNTED))) {
@@ -478,9 +478,6 @@ send_entries(Raft *raft, NodeId id, Effects *fx)
             peer->probe_sent = false;
             return false;
         }
-        if (peer->inflight_count >= RAFT_STREAM_INFLIGHT_MAX) {
-            return false;
-        }
         /* A stream may overtake the datagrams before it, and a follower keeps
          * no large message that came too early. So it must have those first. */
         if (peer->stream_index <= peer->match_index &&
@@ -489,12 +486,13 @@ send_entries(Raft *raft, NodeId id, Effects *fx)
             return false;
         }
     }
-    if (!stream && peer->mode == RAFT_REPLICATE &&
-        !raft_flow_has_room(&peer->flow) && !BUG(RAFT_WINDOW_IGNORED)) {
+    if (peer->mode == RAFT_REPLICATE &&
+        !controller_link_has_room(&peer->flow) && !BUG(RAFT_WINDOW_IGNORED)) {
         return false;
     }
-    if (RARE(raft->trial_until != 0)) {
-        room = MIN(room, raft_headway_batch_max(raft));
+    if (RARE(raft->controller.trial_until != 0)) {
+        room = MIN(room, controller_batch_max(&raft->controller, raft->now,
+                                              peer->flow.held));
     }
     count = RAFT_BUGGIFY(raft, SMALL_BATCH, fx)
                 ? 1
@@ -658,7 +656,7 @@ acknowledged(Raft *raft, NodeId id, const RaftMessage *m, Effects *fx)
             RAFT_BUGGIFY(raft, PIPELINE_LATE, fx) ? RAFT_PROBE : RAFT_REPLICATE;
         peer->probe_sent = false;
         peer->inflight_count = 0;
-        raft_flow_lose(&peer->flow);
+        controller_link_lose(&peer->flow);
     }
     g_assert(peer->next_index > peer->match_index || BUG(RAFT_NEXT_IS_MATCH));
 }
@@ -748,7 +746,7 @@ inflight_push(Raft *raft, RaftPeer *peer, size_t bytes)
         return;
     }
     g_assert(peer->inflight_count < size);
-    raft_flow_send(&peer->flow, bytes, raft->now);
+    controller_link_send(&peer->flow, bytes, raft->now);
     peer->inflight[at < size ? at : at - size] =
         (RaftInflight){peer->next_index - 1, peer->flow.sent};
     peer->inflight_count++;
@@ -768,7 +766,7 @@ inflight_pop(Raft *raft, RaftPeer *peer)
             peer->inflight_first = 0;
         }
     }
-    raft_flow_answer(&peer->flow, sent, raft->now);
+    controller_link_answer(&peer->flow, sent, raft->now);
 }
 
 static uint64_t

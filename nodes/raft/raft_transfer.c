@@ -43,7 +43,7 @@ raft_transfer_flush(Raft *raft, Effects *fx)
     g_assert(raft->role == RAFT_LEADER && to != raft->self);
     if (raft->now >= raft->transfer_by) {
         raft->transfer_to = 0;
-        if (!raft->votes) { /* it has left the cluster */
+        if (!raft->votes || raft->yields) { /* it has left, or gives way */
             raft_election_follow(raft, raft->term, 0, fx);
         }
     } else if (raft->now >= raft->transfer_sent &&

@@ -21,7 +21,6 @@ libnodes_a_SOURCES += %D%/service_server.c %D%/service_server.h
 libnodes_a_SOURCES += %D%/service_sessions.c %D%/service_sessions.h
 libnodes_a_SOURCES += %D%/service_settings.c %D%/service_settings.h
 libnodes_a_SOURCES += %D%/service_steady.c %D%/service_steady.h
-libnodes_a_SOURCES += %D%/service_window.c %D%/service_window.h
 libnodes_a_SOURCES += %D%/service_wire.c %D%/service_wire.h
 libnodes_a_SOURCES += %D%/service_words.h
 
@@ -40,15 +39,15 @@ libseedbed_service_a_SOURCES = \
 	nodes/raft/raft_record.c nodes/raft/raft_recovery.c \
 	nodes/raft/raft_replication.c nodes/raft/raft_snapshot.c \
 	nodes/raft/raft_storage.c nodes/raft/raft_transfer.c \
-	nodes/raft/raft_backlog.c nodes/raft/raft_headway.c \
-	nodes/raft/raft_flow.c nodes/raft/raft_pace.c nodes/raft/raft_scrub.c \
+	nodes/raft/controller.c nodes/raft/raft_samples.c \
+	nodes/raft/raft_pace.c nodes/raft/raft_scrub.c \
 	nodes/raft/raft_wire.c nodes/raft/raft_witness.c nodes/raft/raft_monitor.c \
 	%D%/service.c %D%/service_album.c %D%/service_clock.c \
 	%D%/service_client.c %D%/service_clients.c %D%/service_events.c \
 	%D%/service_group.c %D%/service_leader.c %D%/service_log.c \
 	%D%/service_members.c %D%/service_picture.c %D%/service_reads.c \
 	%D%/service_server.c %D%/service_sessions.c %D%/service_settings.c \
-	%D%/service_permit.c %D%/service_steady.c %D%/service_window.c \
+	%D%/service_permit.c %D%/service_steady.c \
 	%D%/service_wire.c
 nobase_pkginclude_HEADERS += \
 	%D%/service.h %D%/service_client.h \

@@ -7,7 +7,7 @@
 
 #include "nodes/bugs.h"
 #include "nodes/probes.h"
-#include "nodes/raft/raft_backlog.h"
+#include "nodes/raft/raft_samples.h"
 #include "nodes/raft/raft_read.h"
 #include "nodes/service/call_facts.h"
 #include "nodes/service/service_clients.h"
@@ -19,7 +19,6 @@
 #include "nodes/service/service_permit.h"
 #include "nodes/service/service_reads.h"
 #include "nodes/service/service_sessions.h"
-#include "nodes/service/service_window.h"
 
 /* A command that this node has proposed and not applied yet. */
 typedef struct Pending {
@@ -31,7 +30,7 @@ typedef struct Pending {
     SimTime proposed_at;
     char *audit;                      /* from permit_describe() */
     uint64_t (*created)(Slice value); /* as in ServiceRequest */
-    ServiceWindowEntry entry;
+    ControllerRequest entry;
 } Pending;
 
 struct ServiceServer {
@@ -43,7 +42,6 @@ struct ServiceServer {
     Pending *pending; /* a ring buffer */
     uint64_t pending_mask, pending_first, pending_end;
     uint64_t pending_bytes;
-    ServiceWindow window;    /* only valid on a leader */
     uint64_t pending_budget; /* its share of the node's memory */
     bool restored;           /* a snapshot was just restored; for
                               * KV_SKIP_AFTER_RESTART */
@@ -169,54 +167,53 @@ may_be_busy(const Raft *raft)
            !BUG(KV_BACKLOG_GROWS);
 }
 
-/* Returns true if pending request @first waits too long. */
+/* Returns true if a request waits too long. Heartbeats and leases of members
+ * come from within the node, and are never refused. If they counted
+ * @of_clients, they would keep clients out of a slow cluster. */
 static bool
-waits_too_long(const ServiceServer *server, uint64_t first)
+waits_too_long(const ServiceServer *server, bool of_clients)
 {
-    const Raft *raft = server->raft;
-    SimTime timeout = raft->settings.election_timeout.high;
-    const Pending *oldest = &server->pending[first & server->pending_mask];
+    Raft *raft = server->raft;
+    ControllerTime time = raft_samples_time(raft);
+    SimTime fixed = server->settings->pending_wait;
+    uint64_t arrived = 0;
 
-    return first != server->pending_end &&
-           raft->now - oldest->proposed_at >
-               (server->settings->pending_wait ?: timeout) &&
-           (server->settings->pending_wait != 0 || raft->backlog.builds ||
-            BUG(KV_SHEDS_WITHOUT_BACKLOG)) &&
-           may_be_busy(raft);
+    for (uint64_t i = server->pending_first; i != server->pending_end; i++) {
+        const Pending *one = &server->pending[i & server->pending_mask];
+        SimTime waited = raft->now - one->proposed_at;
+
+        if (waited <= (fixed ?: time.timeout)) {
+            break;
+        }
+        if (fixed == 0 && arrived == 0 && !BUG(KV_SHEDS_WITHOUT_BACKLOG)) {
+            arrived = raft_samples_arrived(raft);
+        }
+        if (one->index > arrived &&
+            (!of_clients || link_is_stream(one->link))) {
+            return may_be_busy(raft) &&
+                   (fixed != 0 ||
+                    controller_finds_backlog(&raft->controller, time, waited));
+        }
+    }
+    return false;
 }
 
 bool
 service_server_is_behind(const ServiceServer *server)
 {
-    return waits_too_long(server, server->pending_first);
+    return waits_too_long(server, false);
 }
 
-/* Heartbeats and leases of members come from within the node, and are never
- * refused. If they counted, they would keep clients out of a slow cluster. */
 static bool
-clients_wait_too_long(const ServiceServer *server)
-{
-    for (uint64_t i = server->pending_first; waits_too_long(server, i); i++) {
-        if (link_is_stream(server->pending[i & server->pending_mask].link)) {
-            return true;
-        }
-    }
-    return server->settings->pending_wait == 0 &&
-           raft_backlog_is_inherited(server->raft) && may_be_busy(server->raft);
-}
-
-/* A leader that keeps refusing may be the cause, so it counts as slow. */
-static bool
-window_is_full(ServiceServer *server)
+is_overloaded(ServiceServer *server)
 {
     Raft *raft = server->raft;
-    bool full =
-        raft->role == RAFT_LEADER && server->settings->pending_wait == 0 &&
-        service_window_refuses(&server->window, raft) && may_be_busy(raft);
 
-    raft->service.slow |=
-        full && service_window_is_overrun(&server->window, raft);
-    return full;
+    return (raft->role == RAFT_LEADER && server->settings->pending_wait == 0 &&
+            (!controller_admits(&raft->controller, raft_samples_time(raft)) ||
+             raft_samples_inherit_backlog(raft)) &&
+            may_be_busy(raft)) ||
+           waits_too_long(server, true);
 }
 
 /* As service_permit(). Appends request->redaction to @bytes if it applies. */
@@ -296,26 +293,24 @@ on_request(ServiceServer *server, LinkId link, Slice bytes, Effects *fx)
             server->reads,
             (ServiceRead){number, request.id, link, serial, bytes, part}, fx);
         return;
-    } else if (link_is_stream(link) &&
-               (window_is_full(server) || clients_wait_too_long(server))) {
+    } else if (link_is_stream(link) && is_overloaded(server)) {
         reply.status = SERVICE_BUSY;
         reply.value = slice_text("earlier requests wait too long for a commit");
         SOMETIMES(fx, KV_BUSY);
     } else if ((index = propose(server, part->service->number, &request, bytes,
                                 fx)) != 0) {
         if (!BUG(KV_ANSWER_EARLY) || !request.blind) {
-            ServiceWindowKind kind = link_is_stream(link)
-                                         ? SERVICE_WINDOW_CLIENT
-                                     : request.urgent ? SERVICE_WINDOW_URGENT
-                                                      : SERVICE_WINDOW_OTHER;
+            ControllerKind kind = link_is_stream(link) ? CONTROLLER_CLIENT
+                                  : request.urgent     ? CONTROLLER_URGENT
+                                                       : CONTROLLER_OTHER;
 
             push(server,
-                 (Pending){
-                     index, request.id, link, serial, bytes.size,
-                     server->raft->now,
-                     permit_describe(server->permits, &request.permit),
-                     request.created,
-                     service_window_add(&server->window, kind, bytes.size)});
+                 (Pending){index, request.id, link, serial, bytes.size,
+                           server->raft->now,
+                           permit_describe(server->permits, &request.permit),
+                           request.created,
+                           controller_add(&server->raft->controller, kind,
+                                          bytes.size)});
             return;
         }
     } else {
@@ -544,9 +539,9 @@ machine_apply(void *self, uint64_t index, const RaftEntry *entry, Effects *fx)
     g_assert(server->pending_bytes >= pending->size);
     server->pending_first++;
     server->pending_bytes -= pending->size;
-    service_window_commit(
-        &server->window, server->raft, pending->entry,
-        server->raft->now - pending->proposed_at,
+    controller_commit(
+        &server->raft->controller, raft_samples_time(server->raft),
+        pending->entry, server->raft->now - pending->proposed_at,
         server->pending_first == server->pending_end ||
             server->pending[server->pending_first & server->pending_mask]
                     .index > server->raft->commit_index);
@@ -567,7 +562,6 @@ machine_role(void *self, Effects *fx)
 
     if (server->raft->role == RAFT_LEADER) {
         g_assert(server->pending_first == server->pending_end);
-        service_window_begin(&server->window, server->raft);
         return;
     }
     if (server->pending_first != server->pending_end) {

@@ -45,6 +45,7 @@ usual='raft-chaos raft-swarm raft-scrub raft-burst raft-narrow raft-gray raft-ba
 # Each of these sets up one situation, so it gets a tenth of the usual time.
 directed='raft-overload raft-rot raft-power raft-founders raft-beaten
     raft-slow-leader raft-slow-links raft-slow-disks raft-inherited-backlog
+    raft-slow-queue raft-paced raft-paced-return
     raft-saturated raft-busy-cpu raft-long-links tasks-overload
     raft-stream-order raft-stream-answer raft-stream-power raft-stream-refused
     raft-cost-loss raft-cost-window tasks-flapping broker-bad-input

@@ -326,6 +326,18 @@ parse_founding(Parser *parser, const char *value, GError **error)
 }
 
 static bool
+parse_trust_peers(Parser *parser, const char *value, GError **error)
+{
+    if (strcmp(value, "on") != 0 && strcmp(value, "off") != 0) {
+        fail(error, parser, "trust_peers: found '%s', expected on or off",
+             value);
+        return false;
+    }
+    parser->config->trusts_peers = value[1] == 'n';
+    return true;
+}
+
+static bool
 parse_duration(Parser *parser, const char *name, const char *value,
                SimTime most, SimTime *time, GError **error)
 {
@@ -377,6 +389,7 @@ static const Key keys[] = {
     {"absent", parse_absent, false},
     {"founding", parse_founding, false},
     {"founding_wait", parse_founding_wait, false},
+    {"trust_peers", parse_trust_peers, false},
     {"listen.peers", parse_listen_peers, true},
     {"listen.clients", parse_listen_clients, true},
     {"listen.http", parse_listen_http, true},
@@ -502,8 +515,8 @@ parse_line(Parser *parser, char *line, GError **error)
          "%s: found an unknown key, expected self, program, data, peer.N, "
          "listen.peers, listen.clients, listen.http, " LIVE_ACCESS_KEYS ", "
          "config.KEY, io_threads, busy_poll, send_buffer, "
-         "datagram_buffer, absent, founding, founding_wait, stop_timeout, "
-         "log_format or log_probes",
+         "datagram_buffer, absent, founding, founding_wait, trust_peers, "
+         "stop_timeout, log_format or log_probes",
          key);
     return false;
 }
@@ -716,7 +729,17 @@ live_config_fits_rules(const LiveConfig *config, const Permits *permits,
         find_open(config, config->listen_clients, config->listen_client_count)
             ?: find_open(config, config->listen_http,
                          config->listen_http_count);
+    const LiveAddress *peers =
+        find_open(config, config->listen_peers, config->listen_peer_count);
 
+    if (peers != NULL && (permits->offered & PERMIT_RUN) != 0 &&
+        !config->trusts_peers) {
+        g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_INVAL,
+                    "%s: trust_peers: anyone who reaches %s can run commands; "
+                    "use tls: with tls.ca, or add 'trust_peers = on'",
+                    config->path, peers->text);
+        return false;
+    }
     if (rules == NULL && permits->offered == 0 && open != NULL) {
         g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_INVAL,
                     "%s: permit: the program %s serves anyone who reaches %s; "

@@ -76,6 +76,7 @@ typedef struct LiveConfig {
     NodeSet witnesses; /* config.witnesses */
     NodeSet absent;
     bool founds_on_command;
+    bool trusts_peers; /* they may run tasks without a certificate */
     SimTime founding_wait;
     bool founds_at_once; /* founding_wait does not apply */
     LiveAddress *peers;  /* [1..node_count]; [0] is unused */

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 UNIT_TESTS += %D%/test_raft_cluster
 UNIT_TESTS += %D%/test_raft_files
-UNIT_TESTS += %D%/test_raft_flow
+UNIT_TESTS += %D%/test_controller
 UNIT_TESTS += %D%/test_raft_live
 UNIT_TESTS += %D%/test_raft_read
 UNIT_TESTS += %D%/test_raft_recovery

@@ -148,9 +148,6 @@ judge(Duties *duties, Node *node)
     } else {
         judge_start(step);
     }
-    if (step->now < node->votes.trial_until) {
-        node->requests.shed_term = step->before.term;
-    }
     duty_requests_take(&node->requests, &node->reads, duties->ideal, step,
                        node->changes.heirs != 0);
     duty_members_judge(&node->changes, &node->leader, step);

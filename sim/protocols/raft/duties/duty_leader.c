@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/protocols/raft/duties/duty_leader.h"
 
-#include "nodes/raft/raft_headway.h"
+#include "nodes/raft/controller.h"
 #include "sim/protocols/raft/duties/duty_links.h"
 #include "sim/protocols/raft/duties/duty_requests.h"
 
@@ -131,13 +131,13 @@ is_slow(const DutyStep *step)
 
 /* The leader looks once in each election timeout. */
 static void
-judge_quorum(const DutyLeader *leader, const DutyStep *step)
+judge_quorum(DutyLeader *leader, const DutyStep *step)
 {
     const RaftSettings *settings = &step->settings.raft;
     const DutyState *is = &step->after;
     SimTime heard = duty_step_quorum(&is->members, leader->heard_at);
 
-    if (is->role == RAFT_LEADER) {
+    if (is->role == RAFT_LEADER && !duty_step_announces_trial(step)) {
         DEMAND(step,
                !settings->check_quorum ||
                    is->wakes <=
@@ -147,20 +147,22 @@ judge_quorum(const DutyLeader *leader, const DutyStep *step)
         /* Its own disk may be slow, or it has long committed nothing. */
         SimTime worked =
             MIN(leader->rests_at,
-                leader->commits_at + RAFT_HEADWAY_PATIENCE / 2 *
-                                         settings->election_timeout.high);
+                leader->commits_at +
+                    CONTROLLER_PATIENCE / 2 * settings->election_timeout.high);
         bool long_slow =
             leader->slow > 0 &&
             step->now - leader->slow_since >=
-                RAFT_HEADWAY_PATIENCE * settings->election_timeout.high;
+                CONTROLLER_PATIENCE * settings->election_timeout.high;
 
         DEMAND(step,
                is->term > step->before.term || DUTY_TURN(step, STEP_DOWN) ||
+                   leader->yields_in == is->term ||
                    (settings->check_quorum &&
                     (long_slow ||
                      MIN(heard, worked) + settings->election_timeout.high <=
                          step->now)),
                "duty-quorum", "stepped down without a reason");
+        leader->yields_in = is->term;
     }
 }
 

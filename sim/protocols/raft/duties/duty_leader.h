@@ -29,6 +29,7 @@ typedef struct DutyLeader {
     /* The sequence of the last AppendRequest to a node. UINT64_MAX if it went
      * over a stream, after which the leader may go back to `match`. */
     uint64_t asked[DUTY_NODES_MAX + 1];
+    uint64_t yields_in; /* the last term in which it began to give way */
 } DutyLeader;
 
 void duty_leader_judge(DutyLeader *leader, const DutyStep *step);

@@ -270,7 +270,7 @@ duty_members_judge(DutyChanges *changes, const DutyLeader *leader,
         *changes = (DutyChanges){0};
         return;
     }
-    if (is->stopping && !was->stopping) {
+    if ((is->stopping && !was->stopping) || duty_step_announces_trial(step)) {
         (void)hand_over(changes, leader, step, 0);
     }
     if (changes->heirs != 0 && step->now >= changes->hands_until) {

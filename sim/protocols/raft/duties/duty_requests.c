@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/protocols/raft/duties/duty_requests.h"
 
-#include "nodes/service/service_window.h"
+#include "nodes/raft/controller.h"
 #include "sim/protocols/raft/duties/duty_links.h"
 
 typedef struct Proposed {
@@ -80,12 +80,12 @@ static bool
 fills_window(const DutyRequests *requests, const DutyStep *step)
 {
     uint64_t load = requests->bytes +
-                    (uint64_t)SERVICE_WINDOW_ENTRY * requests->proposed.length;
+                    (uint64_t)CONTROLLER_ENTRY * requests->proposed.length;
 
     return step->settings.pending_wait == 0 &&
            (requests->shed_term == step->before.term
-                ? load > SERVICE_WINDOW_LIGHT
-                : load >= SERVICE_WINDOW_ONSET);
+                ? load > CONTROLLER_LIGHT
+                : load >= CONTROLLER_ONSET);
 }
 
 /* Returns true if pending_max_wait lets the node refuse @request, and it did.

@@ -11,7 +11,7 @@ typedef struct DutyRequests {
     GQueue proposed; /* in the order of the log */
     uint64_t bytes;  /* of them */
     uint64_t budget; /* the node's memory; 0: it has no limit */
-    /* The last term in which it has refused for its load, or was on trial. */
+    /* The last term in which it has refused for its load. */
     uint64_t shed_term;
 } DutyRequests;
 

@@ -377,3 +377,15 @@ duty_step_clear(DutyStep *step)
     g_array_unref(step->requests);
     g_array_unref(step->replies);
 }
+
+bool
+duty_step_announces_trial(const DutyStep *step)
+{
+    DUTY_EACH (const DutyMessage, sent, step->sent) {
+        if (sent->raft.kind == RAFT_VOTE_REPLY &&
+            sent->raft.vote_reply.pre_vote && sent->raft.vote_reply.granted) {
+            return step->before.role == RAFT_LEADER;
+        }
+    }
+    return false;
+}

@@ -126,6 +126,8 @@ void duty_step_read(DutyStep *step, const Record *record);
 uint64_t duty_step_term(const DutyStep *step, uint64_t index);
 /* Returns true if @sync is for a snapshot, and not for log or vote. */
 bool duty_step_of_snapshot(const Effect *sync);
+/* Returns true if a leader announces that it lets another node try. */
+bool duty_step_announces_trial(const DutyStep *step);
 /* Returns the first message of @kind that the step sent to @peer, or NULL. */
 const RaftMessage *duty_step_sent(const DutyStep *step, NodeId peer,
                                   RaftMessageKind kind);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/protocols/raft/duties/duty_votes.h"
 
-#include "nodes/raft/raft_headway.h"
+#include "nodes/raft/controller.h"
 
 #define CANDIDACY (1u << RAFT_PRE_CANDIDATE | 1u << RAFT_CANDIDATE)
 
@@ -73,7 +73,7 @@ on_message(DutyVotes *votes, const DutyStep *step, NodeId from,
         early = m->vote_reply.pre_vote;
         if (early && m->vote_reply.granted && from == was->leader) {
             votes->trial_until =
-                step->now + RAFT_HEADWAY_TRIAL * step->timeout_max;
+                step->now + CONTROLLER_TRIAL * step->timeout_max;
         }
         votes->granted[from] |=
             m->vote_reply.granted && m->term == was->term + early &&
@@ -204,7 +204,7 @@ judge_rest(const DutyVotes *votes, const DutyStep *step)
     const DutyState *is = &step->after;
     SimTime since = MAX(votes->waits_since, votes->votes_since);
     unsigned timeouts =
-        1 + (votes->gave_way_term != 0 ? RAFT_HEADWAY_DELAY
+        1 + (votes->gave_way_term != 0 ? CONTROLLER_DELAY
                                        : since < votes->trial_until);
 
     /* After a split vote for the first leader, founders may take turns. */
@@ -253,10 +253,10 @@ duty_votes_judge(DutyVotes *votes, const DutyStep *step)
     if (!was->active || was->role == RAFT_LEADER) {
         votes->waits_since = step->now;
     }
-    if (was->role == RAFT_LEADER && is->role != RAFT_LEADER &&
-        is->term == was->term &&
-        (was->commit < was->last || was->syncs + was->reads > 0 ||
-         step->sent->len > 0)) {
+    if (duty_step_announces_trial(step) ||
+        (was->role == RAFT_LEADER && is->role != RAFT_LEADER &&
+         is->term == was->term &&
+         (was->commit < was->last || was->syncs + was->reads > 0))) {
         votes->gave_way_term = was->term;
     }
     if (!was->stands || !is->stands ||
