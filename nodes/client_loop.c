@@ -402,8 +402,9 @@ room_of(const ClientLoop *loop)
 {
     unsigned most = loop->window / WINDOW_PARTS;
 
-    return loop->pace <= PACE_CONNECTED ? UINT_MAX
-                                        : most - MIN(loop->sent, most);
+    return loop->pace <= PACE_CONNECTED || loop->lane.waits
+               ? UINT_MAX
+               : most - MIN(loop->sent, most);
 }
 
 /* Requests of one step leave together if they go into a stream: each delivery
@@ -497,6 +498,7 @@ client_loop_end_at(ClientLoop *loop, uint64_t id, ClientOutcome outcome,
     }
     loop->took = loop->now - MIN(process->sent_at, loop->now);
     loop->served++;
+    loop->pause /= 4;
     if (loop->pace > PACE_CONNECTED) {
         loop->window += loop->pace == PACE_STARTS   ? 3 * WINDOW_PARTS
                         : loop->served > loop->sent ? WINDOW_PARTS
@@ -516,8 +518,14 @@ client_loop_retry(ClientLoop *loop, uint64_t id, NodeId node)
     loop->sent--;
     wait_to_send(loop, (unsigned)number);
     if (node == loop->search.server || loop->lane.node != 0) {
-        if (loop->sent == 0) {
+        /* Hundreds of clients must not fill the node's link with refusals. */
+        if (loop->lane.waits) {
             loop->send_at = loop->now + BACKOFF;
+        } else if (loop->sent == 0) {
+            loop->pause = MAX(MIN(2 * loop->pause, loop->timeout / 2), BACKOFF);
+            loop->send_at =
+                loop->now + loop->pause -
+                stream_below(&loop->dice, (loop->pause - BACKOFF) / 2 + 1);
         }
         loop->window = MAX(loop->sent, 1) * WINDOW_PARTS;
         loop->served = 0;
@@ -597,7 +605,8 @@ take_answer(ClientLoop *loop, uint64_t id)
     if (process->state != PROCESS_SENT || process->id != id) {
         return -1;
     }
-    loop->heard_at = loop->now;
+    /* A datagram can get lost while others are answered. */
+    loop->heard_at = loop->protocol->datagrams ? 0 : loop->now;
     note_wait(loop, loop->now - MIN(process->sent_at, loop->now));
     reset_patience(loop);
     return (int)number;

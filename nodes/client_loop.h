@@ -17,6 +17,7 @@
  *              (default 250 ms). Each further node has twice as much time, up
  *              to half of clients[].timeout, until one answers. A request that
  *              cannot be repeated is not given up before clients[].timeout.
+ *              With datagrams, the time counts for each request.
  *              A node that was recently busy has four times `retry`.
  *              An answer that only names another node also resets the time.
  *              So a client may never reach a leader whose round trip is longer
@@ -112,9 +113,10 @@ void client_loop_end_at(ClientLoop *loop, uint64_t id, ClientOutcome outcome,
                         const Slice *value, uint64_t index, Effects *fx);
 /* The node refused call @id, which has certainly not happened. The loop sends
  * it to @node, or to any other one if that is 0, as soon as the node has
- * answered the rest. If @node is the same one, it is busy: after a pause, it is
- * asked again. The loop then keeps only as many requests open as the node took,
- * and more with each answer. Calls with too little time left go last. */
+ * answered the rest. If @node is the same one, it is busy. The loop then keeps
+ * only as many requests open as the node took, and more with each answer. If
+ * none is open, it pauses, and longer each time. Calls with too little time
+ * left go last. */
 void client_loop_retry(ClientLoop *loop, uint64_t id, NodeId node);
 /* The node does not know whether call @id has happened. If that is `exact`, the
  * loop sends it to another node; otherwise it ends as CLIENT_INFO. */

@@ -25,6 +25,7 @@ typedef struct ClientLane {
     unsigned number;
     NodeId node;   /* the only one to ask; 0: any */
     TimerId timer; /* in place of CLIENT_LOOP_TIMER */
+    bool waits;    /* a node keeps calls for long, so no window limits them */
 } ClientLane;
 
 /* @loop must be a new open loop. It never calls ClientProtocol.next() then. */

@@ -88,7 +88,8 @@ struct ClientLoop {
     SimTime connect_at;
     SimTime opened_at;  /* when the loop asked for the stream */
     SimTime send_at;    /* the node is busy: nothing is sent before */
-    SimTime heard_at;   /* the last answer */
+    SimTime pause;      /* before send_at; it doubles with each refusal */
+    SimTime heard_at;   /* the last answer on a stream */
     SimTime busy_until; /* the node was busy: it gets more patience */
     Pace pace;
     unsigned window;   /* unanswered requests, in WINDOW_PARTS; see Pace */

@@ -33,8 +33,8 @@ enum {
     PERMIT_RUN = 8, /* start tasks */
     PERMIT_ALL = 15,
     PERMIT_MONITOR = 16, /* only for permit_metrics() */
-    PERMIT_GUARDS_HTTP =
-        32, /* no permission; hosts set it in offered_by_http */
+    /* No permission. Older gateways need it in Permits.offered_by_http. */
+    PERMIT_GUARDS_HTTP = 32,
 };
 
 /* What a request touches. A rule without a scope covers all of these. */

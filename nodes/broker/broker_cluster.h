@@ -46,7 +46,7 @@ void broker_cluster_count_files(const BrokerCluster *cluster, uint64_t *files,
                                 uint64_t *bytes);
 
 void broker_cluster_propose(BrokerCluster *cluster, const TopicRecord *record);
-/* As raft_headway_batch_max(). @cluster may be NULL. */
+/* As controller_batch_max(). @cluster may be NULL. */
 size_t broker_cluster_batch_max(const BrokerCluster *cluster);
 /* Answers a request about Raft's members. Returns false if it is none. */
 bool broker_cluster_administer(BrokerCluster *cluster, LinkId link,

@@ -167,6 +167,15 @@ find_level(Offer *offer)
                       topic->durable ? "that needs a cluster"
                                      : "it is not durable"));
     }
+    if (asked == BROKER_STRONGEST && topic->settings.durable &&
+        !topic->durable && topic->settings.routing.chosen == BROKER_QUEUE) {
+        return note_refusal(
+            offer, BROKER_UNSUPPORTED,
+            turn_text(offer->turn,
+                      "topic.%s.durable takes effect only after a restart, "
+                      "which would lose this message",
+                      topic->stored->name));
+    }
     offer->level =
         asked == BROKER_STRONGEST || (clustered && asked > BROKER_RECEIVED)
             ? strongest

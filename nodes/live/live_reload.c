@@ -200,6 +200,8 @@ take(LiveReload *reload, const LiveConfig *fresh)
     reload->changed += now->log_probes != fresh->log_probes;
     reload->changed += now->founds_on_command != fresh->founds_on_command;
     now->founds_on_command = fresh->founds_on_command;
+    reload->changed += now->trusts_peers != fresh->trusts_peers;
+    now->trusts_peers = fresh->trusts_peers;
     reload->changed += now->busy_poll != fresh->busy_poll;
     now->busy_poll = fresh->busy_poll;
     now->absent = fresh->absent;

@@ -3,8 +3,8 @@
  * come out: whether to admit a request, whether to give way to another node,
  * and how many bytes a follower may have in flight.
  *
- * The controller knows nothing else of Raft; raft_samples.h feeds it. Each
- * function gets the time, and the longest election timeout as its scale. */
+ * The controller knows nothing else of Raft; raft_samples.h feeds it. Its
+ * unit of time is the longest election timeout, ControllerTime.timeout. */
 #ifndef SEEDBED_CONTROLLER_H
 #define SEEDBED_CONTROLLER_H
 
@@ -17,7 +17,7 @@
 #define CONTROLLER_ONSET 16384u
 /* Up to this load, only a backlog refuses a client. */
 #define CONTROLLER_LIGHT 2048u
-/* So many requests may wait. One step can apply and answer them all. */
+/* So many requests are admitted. One step can apply and answer them all. */
 #define CONTROLLER_REQUESTS_MAX (1u << 18)
 /* In election timeouts: how long a leader waits for headway at first, how much
  * later than the others it then stands, and how long a successor is on
@@ -89,9 +89,9 @@ typedef struct ControllerTerm {
     /* The last two looks. */
     SimTime looked_at;
     uint64_t commit, wanted[2]; /* its last index then; the later one first */
-    bool slow;                  /* it has kept refusing since the last look */
+    bool slow;                  /* refusals or a backlog since the last look */
     SimTime bad_since, bad_at;  /* a series of slow looks; 0: there is none */
-    bool own_disk;              /* it was late at the last of them */
+    bool own_disk;              /* the own disk was late at bad_at */
     SimTime stays_until;        /* it has done no better than the last leader */
 } ControllerTerm;
 

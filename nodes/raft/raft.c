@@ -138,7 +138,9 @@ raft_end(Raft *raft, Effects *fx)
         !(RARE(raft->host != NULL) && gathers(raft, fx))) {
         /* Messages and writes go out at the same time: thesis 10.2.1. */
         if (raft->role == RAFT_LEADER) {
-            raft_transfer_flush(raft, fx);
+            raft_transfer_flush(raft, fx); /* the leader may step down here */
+        }
+        if (raft->role == RAFT_LEADER) {
             raft_members_flush(raft, fx);
         }
         if (raft->role == RAFT_LEADER) {

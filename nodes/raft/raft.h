@@ -43,8 +43,8 @@
 #include "nodes/frame.h"
 #include "nodes/node_set.h"
 #include "nodes/quantity.h"
-#include "nodes/raft/raft_live.h"
 #include "nodes/raft/controller.h"
+#include "nodes/raft/raft_live.h"
 #include "nodes/raft/raft_log.h"
 #include "nodes/raft/raft_members.h"
 #include "nodes/raft/raft_wire.h"
@@ -402,7 +402,7 @@ typedef struct Raft {
     /* Leader: hands over to this voter until @transfer_by; 0: it does not. */
     NodeId transfer_to;
     SimTime transfer_by, transfer_sent;
-    bool yields;      /* if that fails, it steps down */
+    bool yields;      /* leader: steps down if the handover fails */
     bool transferred; /* candidate: because a leader has handed over */
     /* Follower: AppendRequests that arrived too early, by previous_index. Their
      * bodies are kept. A place is empty if the body has no owner. */

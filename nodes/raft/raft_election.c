@@ -341,7 +341,7 @@ check_quorum(Raft *raft, Effects *fx)
     if (quorum_heard + raft->settings.election_timeout.high < raft->now) {
         SOMETIMES(fx, RAFT_LEADER_WITHOUT_QUORUM);
         raft_election_follow(raft, raft->term, 0, fx);
-    } else if (raft_samples_give_way(raft, fx) ||
+    } else if ((!raft->yields && raft_samples_give_way(raft, fx)) ||
                RAFT_BUGGIFY(raft, STEP_DOWN, fx)) {
         raft_election_follow(raft, raft->term, 0, fx);
     }

@@ -53,6 +53,9 @@ typedef struct RaftLive {
     uint64_t read;          /* the raft_read() that it waits for; 0: none */
     uint64_t backup_index;  /* a snapshot is due until one has this entry */
     uint64_t room;          /* most bytes of a snapshot only for the backup */
+    /* Before a removal, the voters are asked after this sequence and time. */
+    uint64_t asked;
+    SimTime asked_at;
     bool doubts;
     bool heard_all;     /* raft_live_may_elect() has returned true */
     NodeSet heard;      /* nodes whose term is not news to this one */

@@ -45,6 +45,7 @@ raft_replication_start(Raft *raft, Effects *fx)
     raft->sequence = 0;
     raft->transfer_to = 0;
     raft->yields = false;
+    raft->live.asked_at = 0;
     controller_lead(&raft->controller, raft_samples_time(raft));
     raft->mark = (RaftMark){};
     for (NodeId id = 1; id <= raft->node_count; id++) {

@@ -43,7 +43,7 @@ raft_samples_inherit_backlog(const Raft *raft)
     uint64_t beyond;
 
     if (raft->commit_index + window >= raft->log.last_index ||
-        raft->role != RAFT_LEADER || BUG(KV_BACKLOG_INHERITED)) {
+        BUG(KV_BACKLOG_INHERITED)) {
         return false;
     }
     beyond = raft_samples_arrived(raft) + window + 1;
@@ -163,7 +163,7 @@ raft_samples_give_way(Raft *raft, Effects *fx)
     ControllerVerdict verdict =
         controller_look(&raft->controller, raft_samples_time(raft), &seen);
 
-    g_assert(raft->role == RAFT_LEADER);
+    g_assert(raft->role == RAFT_LEADER && !raft->yields);
     if (verdict == CONTROLLER_TRIES) {
         tell_trial(raft, fx);
     }
@@ -171,7 +171,7 @@ raft_samples_give_way(Raft *raft, Effects *fx)
         raft->slow_term = verdict == CONTROLLER_SLOW_DISK ? raft->term : 0;
     }
     /* A leader that is only overloaded can still answer all that it took. */
-    raft->yields |=
+    raft->yields =
         verdict == CONTROLLER_TRIES && raft_transfer_begin(raft, 0) == NULL;
     return verdict != CONTROLLER_STAYS && !raft->yields;
 }

@@ -18,14 +18,14 @@ uint64_t raft_samples_arrived(const Raft *raft);
  * late. Then a follower needs heartbeats beside its entries, because a slow
  * disk holds back its other answers. */
 bool raft_samples_are_late(Raft *raft);
-/* Returns true if this node leads, and a quorum may lack more entries of
- * earlier terms than the window holds. A leader may not last long enough to
- * measure that backlog. */
+/* For a leader: returns true if a quorum may lack more entries of earlier terms
+ * than inflight_max batches hold. A leader may not last long enough to measure
+ * that backlog. */
 bool raft_samples_inherit_backlog(const Raft *raft);
 
-/* The leader calls this once in each election timeout. If it returns true, the
- * leader must step down. For a trial, it sends pre-votes that nobody asked for,
- * and first tries to hand over. */
+/* The leader calls this once in each election timeout, unless Raft.yields is
+ * set. Returns true if the leader must step down. For a trial, it sends
+ * pre-votes that nobody asked for, and first tries to hand over. */
 bool raft_samples_give_way(Raft *raft, Effects *fx);
 
 #endif

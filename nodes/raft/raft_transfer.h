@@ -8,8 +8,8 @@
 
 /* Hands over to another node, @to, or to the voter that has most of the log if
  * that is 0. Meanwhile the leader takes no commands. If it still leads after an
- * election timeout, it gives up. Returns NULL, or one line that says why this
- * cannot begin. */
+ * election timeout, it gives up; see Raft.yields. Returns NULL, or one line
+ * that says why this cannot begin. */
 const char *raft_transfer_begin(Raft *raft, NodeId to);
 /* Call it at the end of each step of a leader. */
 void raft_transfer_flush(Raft *raft, Effects *fx);

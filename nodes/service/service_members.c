@@ -5,6 +5,7 @@
 #include "nodes/frame.h"
 #include "nodes/packed.h"
 #include "nodes/raft/raft_idle.h"
+#include "nodes/raft/raft_replication.h"
 #include "nodes/raft/raft_transfer.h"
 #include "nodes/service/service_permit.h"
 
@@ -41,11 +42,28 @@ permit_for(LinkId link, const ServiceAdminister *ask, char act[ACT_SIZE])
     return request;
 }
 
+/* A voter may have died just now. So a live leader asks all of them, and takes
+ * only the answers to that question, when the client comes again. */
+static bool
+works(Raft *raft, NodeId id, Effects *fx)
+{
+    const RaftPeer *peer = &raft->peers[id];
+    bool heard =
+        peer->match_index > 0 && raft->now - raft_idle_heard_at(raft, id) <
+                                     raft->settings.election_timeout.low;
+
+    if (raft->host != NULL && peer->answered_sequence <= raft->live.asked) {
+        raft_replication_ask(raft, id, fx);
+        return false;
+    }
+    return heard;
+}
+
 /* Returns true if @ask removes a voter that a working majority needs. Then
  * @reply says so. The client may ask again, because a node can be only late. */
 static bool
-lacks_majority(const Raft *raft, const ServiceAdminister *ask,
-               ServiceReply *reply)
+lacks_majority(Raft *raft, const ServiceAdminister *ask, ServiceReply *reply,
+               Effects *fx)
 {
     const RaftConfiguration *all = raft->configuration;
     int part = raft_members_part(raft, ask->remove);
@@ -54,6 +72,16 @@ lacks_majority(const Raft *raft, const ServiceAdminister *ask,
     NodeId silent = 0;
     char text[128];
 
+    /* Raft itself refuses to add a member twice. */
+    if (ask->force || raft_members_part(raft, ask->add) > 0 || part < 0 ||
+        (part & RAFT_VOTES) == 0) {
+        return false;
+    }
+    if (raft->live.asked_at == 0 || raft->now - raft->live.asked_at >
+                                        raft->settings.election_timeout.high) {
+        raft->live.asked_at = raft->now;
+        raft->live.asked = raft->sequence;
+    }
     for (unsigned i = 0; i < all->count; i++) {
         NodeId id = all->members[i].id;
         unsigned votes = all->members[i].part & (RAFT_VOTES | RAFT_LEAVES);
@@ -62,17 +90,14 @@ lacks_majority(const Raft *raft, const ServiceAdminister *ask,
             continue;
         }
         left++;
-        if (id == raft->self || (raft->peers[id].match_index > 0 &&
-                                 raft->now - raft_idle_heard_at(raft, id) <
-                                     raft->settings.election_timeout.low)) {
+        if (id == raft->self || works(raft, id, fx)) {
             working++;
         } else {
             silent = id;
         }
     }
-    /* Raft itself refuses to add a member twice. */
-    if (ask->force || raft_members_part(raft, ask->add) > 0 || part < 0 ||
-        (part & RAFT_VOTES) == 0 || silent == 0 || working > left / 2) {
+    if (silent == 0 || working > left / 2) {
+        raft->live.asked_at = 0;
         return false;
     }
     g_snprintf(text, sizeof text,
@@ -122,7 +147,7 @@ service_members_answer(Raft *raft, bool owned, Permits *permits, LinkId link,
     } else if (ask.verb == SERVICE_TRANSFER) {
         refused = raft_transfer_begin(raft, ask.to);
     } else if (!service_members_outdated(raft, reply) &&
-               !lacks_majority(raft, &ask, reply)) {
+               !lacks_majority(raft, &ask, reply, fx)) {
         refused = raft_members_change(
             raft, &(RaftChange){ask.add, ask.remove, ask.learns}, fx);
     }

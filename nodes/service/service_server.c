@@ -7,8 +7,8 @@
 
 #include "nodes/bugs.h"
 #include "nodes/probes.h"
-#include "nodes/raft/raft_samples.h"
 #include "nodes/raft/raft_read.h"
+#include "nodes/raft/raft_samples.h"
 #include "nodes/service/call_facts.h"
 #include "nodes/service/service_clients.h"
 #include "nodes/service/service_clock.h"
@@ -167,9 +167,9 @@ may_be_busy(const Raft *raft)
            !BUG(KV_BACKLOG_GROWS);
 }
 
-/* Returns true if a request waits too long. Heartbeats and leases of members
- * come from within the node, and are never refused. If they counted
- * @of_clients, they would keep clients out of a slow cluster. */
+/* Returns true if a request waits too long. With @of_clients, heartbeats and
+ * leases of members do not count. They are never refused, so they would keep
+ * clients out of a slow cluster. */
 static bool
 waits_too_long(const ServiceServer *server, bool of_clients)
 {
@@ -186,7 +186,11 @@ waits_too_long(const ServiceServer *server, bool of_clients)
             break;
         }
         if (fixed == 0 && arrived == 0 && !BUG(KV_SHEDS_WITHOUT_BACKLOG)) {
+            uint64_t later = server->pending_end - 1 - i;
+
+            /* Thousands may wait only for a disk, so the loop skips them. */
             arrived = raft_samples_arrived(raft);
+            i += later - MIN(later, raft->log.last_index - arrived);
         }
         if (one->index > arrived &&
             (!of_clients || link_is_stream(one->link))) {

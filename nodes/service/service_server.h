@@ -25,7 +25,7 @@ struct ServiceClients *service_server_clients(ServiceServer *server);
 void service_server_attach(ServiceServer *server, Raft *raft);
 extern const RaftMachine service_server_machine;
 
-/* Returns true while the setting pending_max_wait keeps clients out. */
+/* Returns true while a backlog or pending_max_wait keeps clients out. */
 bool service_server_is_behind(const ServiceServer *server);
 
 void service_server_begin(ServiceServer *server);

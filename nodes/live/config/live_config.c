@@ -269,30 +269,6 @@ parse_stop_timeout(Parser *parser, const char *value, GError **error)
 }
 
 static bool
-parse_log_probes(Parser *parser, const char *value, GError **error)
-{
-    if (strcmp(value, "yes") != 0 && strcmp(value, "no") != 0) {
-        fail(error, parser, "log_probes: found '%s', expected yes or no",
-             value);
-        return false;
-    }
-    parser->config->log_probes = value[0] == 'y';
-    return true;
-}
-
-static bool
-parse_log_format(Parser *parser, const char *value, GError **error)
-{
-    if (strcmp(value, "text") != 0 && strcmp(value, "json") != 0) {
-        fail(error, parser, "log_format: found '%s', expected text or json",
-             value);
-        return false;
-    }
-    parser->config->log_json = value[0] == 'j';
-    return true;
-}
-
-static bool
 read_nodes(const char *value, NodeSet *set)
 {
     g_autofree char *line = g_strconcat("nodes=", value, NULL);
@@ -310,30 +286,6 @@ parse_absent(Parser *parser, const char *value, GError **error)
              value);
         return false;
     }
-    return true;
-}
-
-static bool
-parse_founding(Parser *parser, const char *value, GError **error)
-{
-    if (strcmp(value, "command") != 0 && strcmp(value, "auto") != 0) {
-        fail(error, parser, "founding: found '%s', expected command or auto",
-             value);
-        return false;
-    }
-    parser->config->founds_on_command = value[0] == 'c';
-    return true;
-}
-
-static bool
-parse_trust_peers(Parser *parser, const char *value, GError **error)
-{
-    if (strcmp(value, "on") != 0 && strcmp(value, "off") != 0) {
-        fail(error, parser, "trust_peers: found '%s', expected on or off",
-             value);
-        return false;
-    }
-    parser->config->trusts_peers = value[1] == 'n';
     return true;
 }
 
@@ -387,9 +339,7 @@ static const Key keys[] = {
     {"program", parse_program, false},
     {"data", parse_data, false},
     {"absent", parse_absent, false},
-    {"founding", parse_founding, false},
     {"founding_wait", parse_founding_wait, false},
-    {"trust_peers", parse_trust_peers, false},
     {"listen.peers", parse_listen_peers, true},
     {"listen.clients", parse_listen_clients, true},
     {"listen.http", parse_listen_http, true},
@@ -398,9 +348,33 @@ static const Key keys[] = {
     {"send_buffer", parse_send_buffer, false},
     {"datagram_buffer", parse_datagram_buffer, false},
     {"stop_timeout", parse_stop_timeout, false},
-    {"log_format", parse_log_format, false},
-    {"log_probes", parse_log_probes, false},
 };
+
+/* The keys that set a bool of LiveConfig with one of two words. */
+static const struct Switch {
+    const char *name, *on, *off;
+    size_t offset;
+} switches[] = {
+    {"founding", "command", "auto", offsetof(LiveConfig, founds_on_command)},
+    {"trust_peers", "on", "off", offsetof(LiveConfig, trusts_peers)},
+    {"log_format", "json", "text", offsetof(LiveConfig, log_json)},
+    {"log_probes", "yes", "no", offsetof(LiveConfig, log_probes)},
+};
+
+static bool
+parse_switch(Parser *parser, const struct Switch *key, const char *value,
+             GError **error)
+{
+    bool on = strcmp(value, key->on) == 0;
+
+    if (!on && strcmp(value, key->off) != 0) {
+        fail(error, parser, "%s: found '%s', expected %s or %s", key->name,
+             value, key->on, key->off);
+        return false;
+    }
+    G_STRUCT_MEMBER(bool, parser->config, key->offset) = on;
+    return true;
+}
 
 /* ---- lines ---- */
 
@@ -500,6 +474,11 @@ parse_line(Parser *parser, char *line, GError **error)
     }
     if (known != NULL) {
         return known->parse(parser, value, error);
+    }
+    for (size_t i = 0; i < G_N_ELEMENTS(switches); i++) {
+        if (strcmp(key, switches[i].name) == 0) {
+            return parse_switch(parser, &switches[i], value, error);
+        }
     }
     if (live_access_has_key(key)) {
         return parse_access(parser, key, value, error);

@@ -13,6 +13,7 @@
  *   absent = 4,5                  spare nodes that need not run while the
  *                                 cluster is founded
  *   founding = command            found a cluster only after --found; or auto
+ *   trust_peers = off             on: only nodes reach the port for peers
  *   founding_wait = 1.5 s         how long a founder listens for an existing
  *                                 cluster
  *   listen.peers = tls:0.0.0.0:7001

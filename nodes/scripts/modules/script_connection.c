@@ -311,7 +311,8 @@ lane_of(const Connection *connection)
     unsigned number = 2 * connection->route + (connection->node != 0);
 
     return (ClientLane){number, connection->node,
-                        connection->node * CLIENT_LOOP_LANES + number};
+                        connection->node * CLIENT_LOOP_LANES + number,
+                        connection->route == ROUTE_WAITING};
 }
 
 static bool

@@ -47,7 +47,7 @@ while read -r line; do
 done <log1
 module live/talker 'log_format = xml'
 task 1 254
-complains "seedbed-node: conf1:6: log_format: found 'xml', expected text or json"
+complains "seedbed-node: conf1:6: log_format: found 'xml', expected json or text"
 for program in script node.lua; do
     module live/talker
     sed -i "s/^program = .*/program = $program/" conf1

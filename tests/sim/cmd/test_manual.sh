@@ -138,7 +138,7 @@ while read -r example; do
 done <examples
 
 # The keys of a live node's configuration.
-sed -n 's/^    {"\([a-z_.]*\)", parse_.*/\1/p' \
+sed -n 's/^    {"\([a-z_.]*\)", \(parse_\|"\).*/\1/p' \
     "$srcdir/nodes/live/config/live_config.c" \
     "$srcdir/nodes/live/config/live_access.c" >keys
 [ "$(wc -l <keys)" -ge 9 ] || fail "live_config.c has another table of keys"

@@ -56,9 +56,11 @@ for i in $(seq 200); do
     says "^$i\$"
 done
 
-# The other two are enough now.
+# The other two are enough now. Even just after that death, neither can be removed.
+expect 0 kv transfer 3
 # shellcheck disable=SC2154
 kill -9 "$node2"
+! kv --timeout 1000 remove 4 2>stderr || fail "node 4 was removed"
 expect 0 kv --session put after 1
 
 expect 1 kv remove 9
