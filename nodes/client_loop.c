@@ -221,7 +221,7 @@ begin(ClientLoop *loop, unsigned number, Effects *fx)
     process->doubtful = false;
     process->operation = call.operation & CLIENT_OPERATION_MAX;
     process->deadline = loop->now + loop->timeout;
-    process->stale_at = loop->now + loop->timeout / 2;
+    process->stale_at = loop->now + loop->timeout / 4;
     process->id = call.id;
     process->name = process_name(loop, number);
     if (call.request.size > 0 || loop->protocol->datagrams) {
@@ -244,7 +244,7 @@ client_loop_begin(ClientLoop *loop, ClientCall *call, uint64_t name,
     process->doubtful = false;
     process->operation = call->operation & CLIENT_OPERATION_MAX;
     process->deadline = deadline;
-    process->stale_at = loop->now / 2 + deadline / 2;
+    process->stale_at = loop->now + (deadline - MIN(loop->now, deadline)) / 4;
     process->id = call->id = ++loop->calls << PROCESS_BITS | number;
     process->name = name;
     process->owner = owner;
@@ -378,8 +378,8 @@ is_stale(const ClientLoop *loop, const Process *process)
            process->deadline <= loop->now + 2 * loop->took;
 }
 
-/* Orders the waiting calls: the oldest goes first, unless half of its time is
- * over, or too little is left. Such calls would mostly be answered too late, so
+/* Orders the waiting calls: the oldest goes first, unless a quarter of its time
+ * is over, or too little is left. Such calls are often answered too late, so
  * they go last, and the newest of them first. */
 static int
 compare_waiting(gconstpointer one, gconstpointer other, gpointer data)
@@ -522,7 +522,11 @@ client_loop_retry(ClientLoop *loop, uint64_t id, NodeId node)
         if (loop->lane.waits) {
             loop->send_at = loop->now + BACKOFF;
         } else if (loop->sent == 0) {
-            loop->pause = MAX(MIN(2 * loop->pause, loop->timeout / 2), BACKOFF);
+            /* A single call needs many tries before its time-out. */
+            SimTime most = loop->timeout / 32 * MIN(loop->waiting->len, 4) *
+                           MIN(loop->waiting->len, 4);
+
+            loop->pause = MAX(MIN(2 * loop->pause, most), BACKOFF);
             loop->send_at =
                 loop->now + loop->pause -
                 stream_below(&loop->dice, (loop->pause - BACKOFF) / 2 + 1);

@@ -40,7 +40,7 @@ typedef struct Process {
     SimTime wake;        /* when something is due: idle: the next operation */
     SimTime rested;      /* idle in a closed loop: the end of its pause */
     SimTime deadline;    /* of the operation */
-    SimTime stale_at;    /* half of its time is over */
+    SimTime stale_at;    /* a quarter of its time is over */
     SimTime sent_at;     /* or the later time before which no answer is due */
     SimTime waits_until; /* see client_loop_send_waiting() */
     uint64_t id;

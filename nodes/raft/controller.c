@@ -226,12 +226,16 @@ judge_service(ControllerTerm *term, ControllerTime time,
 {
     bool prompt =
         look->commit >= term->wanted[0] && look->commit > term->commit;
-    /* A queue that has arrived waits for the disks, under any leader. */
-    bool sends_late =
-        (look->arrived - look->commit) * 4 <= look->last - look->commit;
-    bool slow = (term->slow && sends_late) || look->commit < term->wanted[1] ||
+    /* The queue waits for all disks if a quarter of it has arrived, or is not on
+     * the own disk either. */
+    uint64_t part = (look->last - look->commit) / 4;
+    bool for_disks =
+        term->slow &&
+        (look->arrived > look->commit + part ||
+         (look->durable >= look->commit && look->durable < look->last - part));
+    bool slow = term->slow || look->commit < term->wanted[1] ||
                 time.now - term->looked_at >= 2 * time.timeout + look->rest;
-    bool bad = slow && look->disks_keep_up;
+    bool bad = slow && look->disks_keep_up && !for_disks;
 
     /* A backlog comes in waves, because clients are refused. A rare slow commit
      * may be that of a large entry, unless the own disk is late. */

@@ -94,7 +94,7 @@ static const char *const rows[] = {
     "stays 100 ld",
     "stays 10 b; tries b",
     LIMITS "stays 11 wr; tries wr",
-    LIMITS "stays 100 wra",
+    LIMITS "stays 100 wra; stays 100 wro; stays 8 wr; stays 1 wra; stays 9 wr",
     LIMITS "stays 100 wq",
     /* A good look ends that only after a while, and slow disks at once. */
     "stays 8 l; stays 4 -; tries t",
