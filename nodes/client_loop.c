@@ -148,8 +148,12 @@ do_what_is_due(ClientLoop *loop, Effects *fx)
     while (loop->processes->len > 0 && process_in(loop, 0)->wake <= loop->now) {
         unsigned number = g_array_index(loop->order, unsigned, 0);
         const Process *process = process_at(loop, number);
+        /* A call is not late while the node serves those that were before it. */
         SimTime patient_until =
-            MAX(process->sent_at, loop->heard_at) + loop->patience;
+            MAX(process->sent_at, process->sent_at >= loop->served_sent_at
+                                      ? loop->served_at
+                                      : 0) +
+            loop->patience;
         bool sent = process->state == PROCESS_SENT;
         bool late = sent && loop->now >= patient_until;
 
@@ -497,6 +501,8 @@ client_loop_end_at(ClientLoop *loop, uint64_t id, ClientOutcome outcome,
         outcome = CLIENT_INFO;
     }
     loop->took = loop->now - MIN(process->sent_at, loop->now);
+    loop->served_sent_at = process->sent_at;
+    loop->served_at = loop->now;
     loop->served++;
     loop->pause /= 4;
     if (loop->pace > PACE_CONNECTED) {
@@ -609,8 +615,6 @@ take_answer(ClientLoop *loop, uint64_t id)
     if (process->state != PROCESS_SENT || process->id != id) {
         return -1;
     }
-    /* A datagram can get lost while others are answered. */
-    loop->heard_at = loop->protocol->datagrams ? 0 : loop->now;
     note_wait(loop, loop->now - MIN(process->sent_at, loop->now));
     reset_patience(loop);
     return (int)number;

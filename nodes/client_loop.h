@@ -13,11 +13,11 @@
  * scenario's clients[].rate, think, outstanding, timeout, start and stop. In
  * clients[].config it has two settings of its own:
  *
- *     retry    How long a node may answer nothing before another one is asked
+ *     retry    How long a call may wait before another node is asked
  *              (default 250 ms). Each further node has twice as much time, up
  *              to half of clients[].timeout, until one answers. A request that
  *              cannot be repeated is not given up before clients[].timeout.
- *              With datagrams, the time counts for each request.
+ *              The time begins again with each answer to an earlier call.
  *              A node that was recently busy has four times `retry`.
  *              An answer that only names another node also resets the time.
  *              So a client may never reach a leader whose round trip is longer

@@ -86,10 +86,10 @@ struct ClientLoop {
     bool broken;  /* leave at once */
     NodeId leave_for;
     SimTime connect_at;
-    SimTime opened_at;  /* when the loop asked for the stream */
-    SimTime send_at;    /* the node is busy: nothing is sent before */
-    SimTime pause;      /* before send_at; it doubles with each refusal */
-    SimTime heard_at;   /* the last answer on a stream */
+    SimTime opened_at; /* when the loop asked for the stream */
+    SimTime send_at;   /* the node is busy: nothing is sent before */
+    SimTime pause;     /* before send_at; it doubles with each refusal */
+    SimTime served_at, served_sent_at; /* of the last served call */
     SimTime busy_until; /* the node was busy: it gets more patience */
     Pace pace;
     unsigned window;   /* unanswered requests, in WINDOW_PARTS; see Pace */

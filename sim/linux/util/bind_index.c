@@ -47,9 +47,10 @@ is_result(const char *path, mode_t mode)
                (has(path, "/summary.json", build) &&
                 has(path, "/results.sqlite", "SQLite"));
     }
-    if (g_str_has_suffix(path, ".tar.gz")) {
+    if (g_str_has_suffix(path, ".tar.gz") ||
+        g_pattern_match_simple("*.tar.gz.~*~", path)) {
         g_autofree char *run =
-            g_strndup(path, strlen(path) - strlen(".tar.gz"));
+            g_strndup(path, (size_t)(g_strrstr(path, ".tar.gz") - path));
 
         return is_result(run, S_IFDIR);
     }

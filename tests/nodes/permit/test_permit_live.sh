@@ -272,7 +272,7 @@ task 1 254
 complains "seedbed-node: conf1: permit: the program echo serves anyone who reaches \
 tcp:192.0.2.1:7400; add 'permit = anyone all', or use tls.ca"
 program=cluster
-write 'listen.peers = tcp:192.0.2.1:7300'
+write 'peer.1 = tcp:192.0.2.1:7300'
 task 1 254
 complains "seedbed-node: conf1: trust_peers: anyone who reaches tcp:192.0.2.1:7300 can run \
 commands; use tls: with tls.ca, or add 'trust_peers = on'"

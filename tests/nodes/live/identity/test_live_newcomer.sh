@@ -99,7 +99,7 @@ for node in 2 3 4; do logs $node 'node 6 is at'; done
 expect 0 kv transfer 2
 has_colour
 crash 3 4 6
-kv replace 2 6 >replaced 2>&1 &
+kv --force replace 2 6 >replaced 2>&1 &
 echo $! >pid0
 for _ in $(seq 600); do
     expect 0 kv members
