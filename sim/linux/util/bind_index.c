@@ -48,7 +48,7 @@ is_result(const char *path, mode_t mode)
                 has(path, "/results.sqlite", "SQLite"));
     }
     if (g_str_has_suffix(path, ".tar.gz") ||
-        g_pattern_match_simple("*.tar.gz.~*~", path)) {
+        strstr(path, ".tar.gz.~") != NULL) {
         g_autofree char *run =
             g_strndup(path, (size_t)(g_strrstr(path, ".tar.gz") - path));
 

@@ -120,7 +120,7 @@ script_unused_find_marks(Checks *checks, const GArray *ran, const char *bundle,
         g_autofree char *key = g_strdup_printf(
             "%sscript.%s.%u", path, mark->is_fault ? "faults" : "checks", i);
 
-        if (!has_run(ran, bundle, i)) {
+        if (!has_run(ran, bundle, i) && !(mark->is_fault && is_file(script))) {
             checks_lack(checks, EVIDENCE_ONCE, key,
                         "%s:%u: this %s never ran; check the loops, conditions "
                         "and calls that lead to it",

@@ -195,7 +195,7 @@ takes 7s 7s --set 'network.rules=[{from: n2, to: n1, netem: delay 10ms loss 100%
 
 # The keep-alive probe at 10 s finds no way back, so the second datagram has no connection.
 expect 0 "$seedbed" run s.yaml --no-out --set duration=20s --set 'expect.criteria=[messages_dropped_no_connection >= 1]' \
-    --set 'nodes.script=if me.id == 1 then send(2, 0) sleep("12 s") send(2, 0) end' \
+    --set 'nodes.script=if me.id == 1 then send(2, 0) sleep("12 s") send(2, 0) else receive() end' \
     --set 'faults.timed=[{at: 1 s, kind: link, nodes: n1, to: n2, netem: loss 100%, for: 15 s}]'
 
 # A Linux program has the same TCP.

@@ -67,6 +67,7 @@ nodes:
       for _ = 1, 200 do send(2, ("x"):rep(1000)) sleep("8 ms") end
       for peer = 3, 70 do send(peer, "x") sleep("20 ms") end
     end
+    receive()
 END
 expect 0 "$seedbed" run busy.yaml --no-out
 says '^  busiest +link from n1 to n2, 4[0-9] %'
