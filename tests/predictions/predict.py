@@ -103,6 +103,7 @@ network:
 disk: {{sync: 20 us, jitter: 0}} # tmpfs
 clients:
   - {{script_file: client.lua, timeout: {TIMEOUT}{uplink}, config: {json.dumps(config)}}}
+expect: {{may_idle: [clients.0.script]}}
 """
 
 

@@ -11,6 +11,7 @@ cat >tiny.yaml <<END
 duration: "600 ms"
 nodes: {count: 3, program: "$build/tests/nodes/other_raft.so"}
 faults: {timed: [{at: "50 ms", kind: kill, nodes: n1, for: "10 ms"}]}
+expect: {may_idle: [nodes]}
 END
 bug=expect.elections=500..
 halt=nodes.config.bug=5
@@ -85,7 +86,7 @@ expect 1 "$seedbed" run tiny.yaml --set $bug --out granted
 sed -i 's/"operations_ok" : 0/"operations_ok" : 2/' granted/run.json
 expect 2 "$seedbed" retest granted --repeat 2 --set 'expect={}'
 says 'the metric operations_ok fell to 0 in all runs'
-echo 'expect: {criteria: ["operations_ok <= 5"]}' | cat tiny.yaml - >limited.yaml
+sed 's|^expect: {|&criteria: ["operations_ok <= 5"], |' tiny.yaml >limited.yaml
 expect 2 "$seedbed" retest granted --repeat 2 --set 'expect={}' --program-of limited.yaml
 says "If 0 is right, delete the plan's folder\$"
 

@@ -22,3 +22,4 @@ clients:
         for n in $(seq 4); do ask $n || ask $n; sleep 1; done
         [[ $count = "200 $n"* ]] && echo all is well || echo "FAILED <b>once</b>"'
 faults: {timed: [{at: 1200 ms, kind: pause, nodes: till, for: 1500 ms}]}
+expect: {may_idle: [nodes.n2, nodes.n3]}

@@ -99,7 +99,7 @@ nodes:
     - {name: fragile, count: 3, program: mine/roll_call.so, config: {b: 3},
        outside: true, clock: {offset: 5 ms}}
 clients: [{name: guests, program: echo}]
-expect: {criteria: ["echo_answers >= 10", "present >= 5"]}
+expect: {criteria: ["echo_answers >= 10", "present >= 5"], may_idle: [nodes]}
 END
 for isolation in inline process; do
     expect 0 "$seedbed" run own.yaml --seed 1 --isolation $isolation --out own

@@ -33,6 +33,7 @@ nodes:
     local sent = receive()
     metric('way_ns', now() - sent) count('arrived')
 network: {links: delay 10ms}
+expect: {may_idle: [nodes]}
 END
 far='nodes.regions=[us-east-1, us-east-1, eu-central-1]'
 takes 46 "$far" network.links=null
@@ -42,7 +43,7 @@ takes 51 "$far" "$(fault 'kind: link, nodes: n1, netem: delay 5ms')"
 
 takes 10 'network.rules=[{from: [n1, n3], to: rest, netem: delay 50ms}]'
 takes 10 'network.rules=[{from: rest, to: [n1, n3], netem: delay 50ms}]'
-missed='expect.may_idle=[faults.timed.0]'
+missed='expect.may_idle=[faults.timed.0, nodes]'
 takes 10 "$(fault 'kind: link, nodes: [n1, n3], to: rest, netem: delay 50ms')" "$missed"
 takes 50 "$(fault 'kind: link, nodes: rest, to: n3, netem: delay 50ms')"
 
