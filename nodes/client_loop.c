@@ -148,7 +148,7 @@ do_what_is_due(ClientLoop *loop, Effects *fx)
     while (loop->processes->len > 0 && process_in(loop, 0)->wake <= loop->now) {
         unsigned number = g_array_index(loop->order, unsigned, 0);
         const Process *process = process_at(loop, number);
-        /* A call is not late while the node serves those that were before it. */
+        /* A call is not late while the node serves earlier ones. */
         SimTime patient_until =
             MAX(process->sent_at, process->sent_at >= loop->served_sent_at
                                       ? loop->served_at

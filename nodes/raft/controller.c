@@ -226,8 +226,8 @@ judge_service(ControllerTerm *term, ControllerTime time,
 {
     bool prompt =
         look->commit >= term->wanted[0] && look->commit > term->commit;
-    /* The queue waits for all disks if a quarter of it has arrived, or is not on
-     * the own disk either. */
+    /* The queue waits for all disks if a quarter of it has arrived, or is not
+     * on the own disk either. */
     uint64_t part = (look->last - look->commit) / 4;
     bool for_disks =
         term->slow &&

@@ -87,8 +87,8 @@ def scenario(setting: Setting, away: bool, seconds: float) -> dict[str, Any]:
                      "timeout": time(max(1, 10 * setting.round_trip)),
                      "config": {"retry": time(max(0.25, 4 * setting.round_trip))}}],
         "faults": {"timed": [fault] if away else []},
-        "expect": {"linearizable": False} | ({"criteria": ["converged"]} if away else
-                                             {"operations": math.ceil(SHARE * offered * span)}),
+        "expect": ({"linearizable": False, "criteria": ["converged"]} if away else
+                   {"linearizable": False, "operations": math.ceil(SHARE * offered * span)}),
     }
 
 

@@ -95,7 +95,7 @@ has_run(const GArray *ran, const char *bundle, unsigned number)
         const ScriptRan *one = &g_array_index(ran, ScriptRan, i);
 
         if (one->number == number &&
-            (one->bundle == bundle || g_str_equal(one->bundle, bundle))) {
+            (one->bundle == bundle || g_strcmp0(one->bundle, bundle) == 0)) {
             return true;
         }
     }

@@ -161,7 +161,7 @@ refuse(Leader *self, unsigned admitted)
 static ControllerVerdict
 look(Leader *self, const char *flags)
 {
-#define HAS(flag) (strchr(flags, flag) != NULL)
+#define HAS(flag) (strchr(flags ?: "", flag) != NULL)
     ControllerLook *look = &self->look;
 
     self->time.now += (HAS('t') ? 2 : 1) * self->time.timeout;
