@@ -378,8 +378,10 @@ wait_to_send(ClientLoop *loop, unsigned number)
 static bool
 is_stale(const ClientLoop *loop, const Process *process)
 {
+    SimTime took = loop->served_at - MIN(loop->served_sent_at, loop->served_at);
+
     return process->stale_at <= loop->now ||
-           process->deadline <= loop->now + 2 * loop->took;
+           process->deadline <= loop->now + 2 * took;
 }
 
 /* Orders the waiting calls: the oldest goes first, unless a quarter of its time
@@ -500,7 +502,6 @@ client_loop_end_at(ClientLoop *loop, uint64_t id, ClientOutcome outcome,
         process->doubtful && !process->exact) {
         outcome = CLIENT_INFO;
     }
-    loop->took = loop->now - MIN(process->sent_at, loop->now);
     loop->served_sent_at = process->sent_at;
     loop->served_at = loop->now;
     loop->served++;

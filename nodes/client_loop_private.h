@@ -94,7 +94,6 @@ struct ClientLoop {
     Pace pace;
     unsigned window;   /* unanswered requests, in WINDOW_PARTS; see Pace */
     unsigned served;   /* calls since the last refusal */
-    SimTime took;      /* the last served call, from its sending */
     SimTime sorted_at; /* of `waiting` */
     SimTime patience;  /* a node that is silent for so long is left */
 };

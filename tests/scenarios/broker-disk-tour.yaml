@@ -21,7 +21,7 @@ expect:
   criteria:
     - cases >= 28
     - node_inputs <= 1610
-    - messages_sent <= 1590
+    - messages_sent <= 1560
     - disk_writes <= 442
     - disk_syncs <= 324
     - disk_reads <= 84

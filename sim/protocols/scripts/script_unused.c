@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* If a script's text has `config` only in the form `config.NAME`, it can read
- * no other keys. Other scripts may read all of them. */
+/* Compares the texts of the scripts with their settings, and with the marks
+ * that ran. */
 #include "sim/protocols/scripts/script_unused.h"
 
 #include <string.h>
@@ -13,7 +13,8 @@ is_name_letter(char letter)
     return g_ascii_isalnum(letter) || letter == '_';
 }
 
-/* @key has @length bytes. */
+/* If a script's text has `config` only in the form `config.NAME`, it can read
+ * no other keys. Other scripts may read all of them. @key has @length bytes. */
 static bool
 may_read(const char *script, const char *key, size_t length)
 {

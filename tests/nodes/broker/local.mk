@@ -5,3 +5,4 @@ UNIT_TESTS += %D%/test_broker_upgrade
 UNIT_TESTS += %D%/test_cursor
 SHELL_TESTS += %D%/test_broker_cluster.sh
 SHELL_TESTS += %D%/test_broker_cut.sh
+SHELL_TESTS += %D%/test_reloaded_queue.sh

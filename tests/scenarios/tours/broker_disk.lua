@@ -100,14 +100,6 @@ case("reads that fail", {cache_size = "0 B"}, function(producer)
   like(wire.list("a"), {{count = 1}})
 end)
 
-case("a reload makes a queue that would lose messages", {durable = "no"}, function(producer)
-  producer:publish("q", "x")
-  wire.configure{["topic.q.routing"] = "queue", ["topic.q.durable"] = "yes"}
-  sleep("10 ms")
-  logged("^reload: ", "any")
-  producer:offer("q", "x"):refused("UNSUPPORTED", "only after a restart")
-end)
-
 case("a reload makes topics durable", {durable = "no"}, function(producer)
   for _, pattern in ipairs{"d.*", "*.x.>", "e.*", "d.*.*.*"} do consumer(pattern, {name = "g"}):leave() end
   producer:publish("d.a", "x")
