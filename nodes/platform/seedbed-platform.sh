@@ -41,18 +41,23 @@ mkdir -p -- "$folder" 2>/dev/null && CDPATH='' cd -- "$folder" && [ -w . ] ||
 exec 9>lock
 flock -n 9 || fail 1 "other nodes run in $folder"
 
+[ ! -e founded ] || [ -d data1 ] || [ -d data2 ] || [ -d data3 ] ||
+    fail 1 "$folder has lost its data; to begin a new cluster, remove its file founded"
+
 trap stop EXIT
 trap 'exit 0' HUP INT QUIT TERM
 for n in 1 2 3; do
     {
         printf '%s\n' "self = $n" "program = platform" "data = data$n" \
             "peer.1 = unix:peer1" "peer.2 = unix:peer2" "peer.3 = unix:peer3" \
-            "founding = auto" "listen.clients = unix:client$n" \
+            "listen.clients = unix:client$n" \
             "permit = user:$(id -u) all" "permit = anyone read,write" \
             "listen.http = tcp:127.0.0.1:$((port == 0 ? 0 : port + n - 1))"
         [ $# = 0 ] || printf 'config.%s\n' "$@"
     } >$n.conf
     : >$n.log
+    # This refuses a folder with data. The start reports all other errors.
+    [ -e founded ] || "$node" --config $n.conf --found 2>/dev/null || :
     # Ctrl-C must not reach the node too: a second signal ends it at once.
     setsid "$node" --config $n.conf 2>>$n.log &
     echo $! >$n.pid
@@ -66,6 +71,7 @@ while [ "$(grep -l ': ready' [123].log | wc -l)" != 3 ]; do
         fail "${code:-1}" "node $n did not start: $(grep -m 1 '^seedbed-node: \|: halt: ' $n.log || tail -n 1 $n.log)"
     done
 done
+: >founded
 for n in 1 2 3; do
     echo "node $n: http://127.0.0.1:$(sed -n 's/.* listening for HTTP .*[: ]//p' $n.log)/"
 done

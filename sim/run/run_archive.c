@@ -160,7 +160,8 @@ run_archive_write(const RunFolder *folder, bool images, bool no_secrets,
     self.tar = LIBARCHIVE(write_new)();
     LIBARCHIVE(write_set_format_gnutar)(self.tar);
     LIBARCHIVE(write_add_filter_gzip)(self.tar);
-    LIBARCHIVE(write_set_options)(self.tar, "compression-level=3");
+    /* Without the time, an unchanged folder gives the same bytes again. */
+    LIBARCHIVE(write_set_options)(self.tar, "compression-level=3,!timestamp");
     LIBARCHIVE(write_open_fd)(self.tar, fd);
     good = add(&self, real, "") &&
            (!images || add_images(&self, folder, strrchr(real, '/') + 1)) &&

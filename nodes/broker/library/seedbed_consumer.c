@@ -115,7 +115,8 @@ passes(const SeedbedConsumerOptions *filter, Slice data)
     return false;
 }
 
-/* Sets the client's `message`. Returns false if none is there. */
+/* Sets the client's `message`, or `would_discard`. Returns false if no message
+ * is there. */
 static bool
 take(void *context)
 {
@@ -123,7 +124,8 @@ take(void *context)
     Pubsub *core = client->pump.core;
     PubsubMessage next;
 
-    while (pubsub_consumer_take(core, client->standby.now, &next)) {
+    while (!client->would_discard &&
+           pubsub_consumer_take(core, client->standby.now, &next)) {
         client->missed += next.missed;
         if (passes(&client->consumer, next.data)) {
             client->message = (SeedbedMessage){.data = next.data.data,
@@ -141,13 +143,14 @@ take(void *context)
             client->missed = 0;
             return true;
         }
-        client->filtered++;
-        if (!client->consumer.no_ack) {
+        client->would_discard = core->metrics.default_groups > 0;
+        client->filtered += !client->would_discard;
+        if (!client->consumer.no_ack && !client->would_discard) {
             pubsub_consumer_settle(core, client->standby.now, next.id,
                                    BROKER_ACK, 0);
         }
     }
-    return false;
+    return client->would_discard;
 }
 
 /* Messages may have expired since the last call. */
@@ -180,10 +183,14 @@ seedbed_consumer_receive(SeedbedClient *client, const SeedbedMessage **message,
         return seedbed_fail(SEEDBED_INVALID, "a producer cannot receive");
     }
     enter_and_read(client);
-    if (standby_wait(&client->standby, take, client, timeout_ms)) {
-        *message = &client->message;
-    } else {
+    if (!standby_wait(&client->standby, take, client, timeout_ms)) {
         status = seedbed_explain(client, SEEDBED_TIMEOUT, "no message came");
+    } else if (client->would_discard) {
+        status = seedbed_fail(SEEDBED_INVALID,
+                              "the filter would discard messages of a queue; "
+                              "choose watch, or name a group, such as default");
+    } else {
+        *message = &client->message;
     }
     send_and_leave(client);
     return status;

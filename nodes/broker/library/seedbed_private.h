@@ -25,6 +25,7 @@ struct SeedbedClient {
     SeedbedConsumerOptions consumer; /* owns the lists of the filter */
     SeedbedMessage message;
     uint64_t filtered, missed, losses_returned;
+    bool would_discard; /* the filter has met a queue, and no group is named */
 };
 
 /* Sets the text of seedbed_client_error(). Returns @status. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* seedbed-sub: prints messages, and acknowledges them once they are read. */
 #include <errno.h>
+#include <linux/sockios.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio_ext.h>
@@ -68,7 +69,8 @@ typedef struct Sub {
     uint64_t reported; /* the missed messages that notices have counted */
     unsigned delimiter;
     bool disconnected, blocked;
-    bool piped;    /* acknowledgements wait for the reader of a pipe */
+    /* The ioctl that counts the unread output of a pipe or socket, or 0. */
+    unsigned long unread_request;
     bool wildcard; /* it has one, and has not warned of the group default */
     uint64_t held[HELD_MAX]; /* ids of messages that may not be written yet */
     unsigned held_count;
@@ -171,15 +173,18 @@ print_message(Sub *sub, const SeedbedMessage *message)
 /* Waits until the pipe is empty. Returns false and sets errno if its reader has
  * gone, or if it takes too long after a signal. Linux has no event for this. */
 static bool
-await_reader()
+await_reader(const Sub *sub)
 {
     struct pollfd out = {.fd = STDOUT_FILENO};
     long pause_us = 1, stopped_us = 0;
     int unread;
 
-    while (ioctl(STDOUT_FILENO, FIONREAD, &unread) == 0) {
+    while (ioctl(STDOUT_FILENO, sub->unread_request, &unread) == 0) {
         if (unread == 0) {
-            return true;
+            /* A closed socket discards what is unread, and leaves an error. */
+            errno = EPIPE;
+            return sub->unread_request == FIONREAD || poll(&out, 1, 0) == 0 ||
+                   (out.revents & POLLERR) == 0;
         }
         if (out.revents != 0 || stopped_us > STOP_WAIT_US) {
             errno = out.revents != 0 ? EPIPE : EINTR;
@@ -200,8 +205,9 @@ commit(Sub *sub)
     bool failed;
 
     toucher_set(&sub->toucher, sub->held_count > 0 ? sub->held[0] : 0);
-    failed = ferror(stdout) || fflush(stdout) != 0 ||
-             (sub->piped && sub->held_count > 0 && !await_reader());
+    failed =
+        ferror(stdout) || fflush(stdout) != 0 ||
+        (sub->unread_request != 0 && sub->held_count > 0 && !await_reader(sub));
     toucher_set(&sub->toucher, 0);
     if (failed) {
         postal_say(POSTAL_FAILED, "cannot write to standard output: %s",
@@ -271,8 +277,9 @@ print_some(Sub *sub)
 {
     const SeedbedMessage *message;
     size_t size = 0;
-    uint64_t most =
-        sub->piped ? MIN(1 + sub->printed / PIPE_RAMP, HELD_MAX) : HELD_MAX;
+    uint64_t most = sub->unread_request != 0
+                        ? MIN(1 + sub->printed / PIPE_RAMP, HELD_MAX)
+                        : HELD_MAX;
     SeedbedStatus status;
 
     do {
@@ -301,8 +308,12 @@ print_all(Sub *sub)
         return postal_say(POSTAL_FAILED, "cannot start a thread: %s",
                           g_strerror(error));
     }
-    sub->piped = !sub->options.no_ack && !given.watch &&
-                 fstat(STDOUT_FILENO, &out) == 0 && S_ISFIFO(out.st_mode);
+    if (!sub->options.no_ack && !given.watch &&
+        fstat(STDOUT_FILENO, &out) == 0) {
+        sub->unread_request = S_ISFIFO(out.st_mode)   ? FIONREAD
+                              : S_ISSOCK(out.st_mode) ? SIOCOUTQ
+                                                      : 0;
+    }
     while (!stopped && sub->printed < sub->count) {
         SeedbedStatus status = print_some(sub);
         bool idle = sub->held_count == 0;

@@ -141,6 +141,9 @@ for name in "it's \$a" "a,b"; do
         "$build/seedbed-call" cluster.status >/dev/null) || fail "$(cat platform.out)"
     stop platform.pid
 done
+rm -r a,b/data?
+expect 1 "$build/seedbed-platform" --port 0 a,b
+grep -q 'has lost its data' stderr || fail "$(cat stderr)"
 
 slow='lifecycle concurrency recovery reload consistency load'
 names=${*:-updates tenants $(sample_or_all '' "$slow")}

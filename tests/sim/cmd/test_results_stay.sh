@@ -105,6 +105,7 @@ grep -q report edited.~1~/.gitignore || fail "an edited .gitignore is lost"
 # An archive of another run stays.
 expect 1 "$seedbed" run s.yaml --out packed $bad
 expect 0 "$seedbed" pack packed
+sleep 1 # the time of packing makes no other archive
 expect 0 "$seedbed" pack packed
 kept packed.tar.gz
 expect 0 "$seedbed" run s.yaml --out packed

@@ -116,6 +116,14 @@ sub left --wait 20s 2>notes | { sleep 1; read -r _; }
 sub left --wait 20s 2>notes | head -n 2 >taken
 expect 0 sub left -n 97 --raw
 seq 4 100 | cmp - stdout
+# Node.js gives its children a socket instead.
+pub -q unread '{{Count}}' -n 3
+perl -MSocket -e 'socketpair(my $ours, my $theirs, AF_UNIX, SOCK_STREAM, 0) or die;
+    if (!fork) { open STDOUT, ">&", $theirs; exec @ARGV }
+    sysread $ours, $_, 2; recv $ours, $_, 1, MSG_PEEK; close $ours; wait' \
+    seedbed-sub -q unread --raw --wait 20s 2>notes
+expect 0 sub unread -n 2 --raw --wait 20s
+prints 2 3
 
 # The notice of missed messages names the topic.
 pub -q lossy.a m
@@ -189,7 +197,12 @@ tlv() {
         for @ARGV' "$@"
 }
 tlv 3 4 | pub -q --tlv
-expect 0 sub market_data --type 4 -n 1 --raw --delimiter none
+# A filter discards the messages of a queue only for a group that is named.
+expect 1 sub market_data --type 4 -n 1
+tells 'would discard messages of a queue'
+expect 0 sub market_data -n 1 --raw --delimiter none --nack 1ms
+tlv 3 | cmp - stdout
+expect 0 sub market_data -g default --type 4 -n 1 --raw --delimiter none
 tlv 4 | cmp - stdout
 expect 254 sh -c 'echo text | seedbed-pub --tlv'
 
