@@ -19,6 +19,7 @@ static bool fail_sum(NetemReader *reader, const char *a_name, Chance a,
 static bool parse_duplicate(NetemReader *reader, NetemConfig *config);
 static bool parse_corrupt(NetemReader *reader, NetemConfig *config);
 static bool parse_reorder(NetemReader *reader, NetemConfig *config);
+static bool parse_gap(NetemReader *reader, NetemConfig *config);
 static bool parse_rate(NetemReader *reader, NetemConfig *config);
 static bool parse_limit(NetemReader *reader, NetemConfig *config);
 static bool parse_limit_bytes(NetemReader *reader, NetemConfig *config);
@@ -36,7 +37,7 @@ static const struct {
     NetemWord word;
     const char *text;
     bool (*parse)(NetemReader *reader, NetemConfig *config);
-} words[NETEM_WORDS] = {
+} words[] = {
     {NETEM_DELAY, "delay", parse_delay},
     {NETEM_LOSS, "loss", parse_loss},
     {NETEM_DUPLICATE, "duplicate", parse_duplicate},
@@ -46,6 +47,11 @@ static const struct {
     {NETEM_LIMIT, "limit", parse_limit},
     {NETEM_LIMIT_BYTES, "limit-bytes", parse_limit_bytes},
     {NETEM_MTU, "mtu", parse_mtu},
+    /* tc has second names, and takes the last two anywhere. */
+    {NETEM_DELAY, "latency", parse_delay},
+    {NETEM_LOSS, "drop", parse_loss},
+    {0, "distribution", parse_distribution},
+    {0, "gap", parse_gap},
 };
 
 GQuark
@@ -60,15 +66,16 @@ netem_parse(const char *text, DistributionFiles *files, NetemConfig *config,
 {
     g_autofree char *plain = quantity_plain(text);
     NetemReader reader = {.at = plain, .files = files, .error = error};
-    NetemConfig made = netem_none();
+    NetemConfig none = netem_none(), made = none;
 
     while (!netem_read_end(&reader)) {
         unsigned i = 0;
 
-        while (i < NETEM_WORDS && !netem_read_word(&reader, words[i].text)) {
+        while (i < G_N_ELEMENTS(words) &&
+               !netem_read_word(&reader, words[i].text)) {
             i++;
         }
-        if (i == NETEM_WORDS) {
+        if (i == G_N_ELEMENTS(words)) {
             return netem_read_fail(&reader,
                                    "one of delay, loss, duplicate, corrupt, "
                                    "reorder, rate, limit, limit-bytes, mtu");
@@ -83,6 +90,12 @@ netem_parse(const char *text, DistributionFiles *files, NetemConfig *config,
             return false;
         }
         reader.word = NULL;
+    }
+    if (!(made.words & NETEM_DELAY) && made.distribution != none.distribution) {
+        return netem_read_fail(&reader, "a delay for the distribution");
+    }
+    if (!(made.words & NETEM_REORDER) && made.gap != none.gap) {
+        return netem_read_fail(&reader, "reorder for the gap");
     }
     *config = made;
     return true;
@@ -113,9 +126,6 @@ parse_delay(NetemReader *reader, NetemConfig *config)
             !netem_read_percent(reader, &config->delay_correlation)) {
             return false;
         }
-    }
-    if (netem_read_word(reader, "distribution")) {
-        return parse_distribution(reader, config);
     }
     return true;
 }
@@ -251,13 +261,15 @@ parse_corrupt(NetemReader *reader, NetemConfig *config)
 static bool
 parse_reorder(NetemReader *reader, NetemConfig *config)
 {
-    uint64_t gap = 1;
+    return parse_pair(reader, &config->reorder, &config->reorder_correlation);
+}
 
-    if (!parse_pair(reader, &config->reorder, &config->reorder_correlation)) {
-        return false;
-    }
-    if (netem_read_word(reader, "gap") &&
-        !netem_read_count(reader, 1, NETEM_LIMIT_MAX, &gap)) {
+static bool
+parse_gap(NetemReader *reader, NetemConfig *config)
+{
+    uint64_t gap;
+
+    if (!netem_read_count(reader, 1, NETEM_LIMIT_MAX, &gap)) {
         return false;
     }
     config->gap = (uint32_t)gap;

@@ -19,14 +19,16 @@ typedef struct Unit {
     uint64_t scale;
 } Unit;
 
+/* As in tc, a time without a unit is in microseconds. */
 static const Unit times[] = {
-    {"ns", 1},         {"nsec", 1},         {"nsecs", 1},   {"us", SIM_US},
-    {"usec", SIM_US},  {"usecs", SIM_US},   {"ms", SIM_MS}, {"msec", SIM_MS},
-    {"msecs", SIM_MS}, {"s", SIM_S},        {"sec", SIM_S}, {"secs", SIM_S},
-    {"m", 60 * SIM_S}, {"min", 60 * SIM_S}, {NULL, 0},
+    {"", SIM_US},     {"ns", 1},         {"nsec", 1},         {"nsecs", 1},
+    {"us", SIM_US},   {"usec", SIM_US},  {"usecs", SIM_US},   {"ms", SIM_MS},
+    {"msec", SIM_MS}, {"msecs", SIM_MS}, {"s", SIM_S},        {"sec", SIM_S},
+    {"secs", SIM_S},  {"m", 60 * SIM_S}, {"min", 60 * SIM_S}, {NULL, 0},
 };
 
 static const Unit percents[] = {
+    {"", CHANCE_ONE / 100},
     {"%", CHANCE_ONE / 100},
     {NULL, 0},
 };
@@ -42,10 +44,14 @@ static const Unit rates[] = {
     {"kibit", 1 << 10},
     {"mibit", 1 << 20},
     {"gibit", 1 << 30},
+    {"tibit", UINT64_C(1) << 40},
     {"bps", 8},
     {"kbps", 8000},
     {"mbps", 8000000},
     {"gbps", UINT64_C(8000000000)},
+    {"kibps", 8 << 10},
+    {"mibps", 8 << 20},
+    {"gibps", UINT64_C(8) << 30},
     {NULL, 0},
 };
 

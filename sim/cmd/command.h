@@ -31,6 +31,7 @@ void cmd_list_provide(const char *subject, void (*fill)(struct Table *table));
 int cmd_ask(int argc, char **argv);
 int cmd_bisect(int argc, char **argv);
 int cmd_bugs(int argc, char **argv);
+int cmd_calibrate(int argc, char **argv);
 int cmd_check(int argc, char **argv);
 int cmd_csv(int argc, char **argv);
 int cmd_list(int argc, char **argv);

@@ -179,13 +179,14 @@ check_hosts(const KeyWarning *self)
     bool may_wait = may_have_faults(self);
 
     for (unsigned i = 0; i < scenario->group_count; i++) {
-        may_wait |= scenario->groups[i].service_time > 0;
+        may_wait |= scenario->groups[i].service_time > 0 ||
+                    scenario->groups[i].cpu.call != SCENARIO_CPU_UNKNOWN;
         check_list(self, &scenario->groups[i], "regions");
         check_list(self, &scenario->groups[i], "zones");
     }
     if (!may_wait) {
         warn_if_set(self, "nodes.inbox",
-                    IDLE "no input waits without nodes.service_time");
+                    IDLE "no input waits without nodes.cpu");
     }
     for (unsigned i = 0; i < scenario->client_group_count; i++) {
         const ClientGroup *group = &scenario->clients[i];

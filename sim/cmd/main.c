@@ -71,6 +71,8 @@ static Command commands[] = {
     {.does = "Prepare a design review"},
     {"ask", "SCENARIO", "answer its question with a sentence and a picture",
      cmd_ask},
+    {"calibrate", "[SCENARIO]", "find a node's CPU costs from live figures",
+     cmd_calibrate},
     {"plot", "DIR", "draw pictures of a run or a sweep (needs gnuplot)",
      cmd_plot},
     {"csv", "[FILE]", "print CSV for a spreadsheet: no text becomes a formula",

@@ -8,6 +8,7 @@
 #include "nodes/host/inspector.h"
 #include "nodes/probes.h"
 #include "sim/carriers/crash_box.h"
+#include "sim/engine/cell_cpu.h"
 #include "sim/engine/flow.h"
 #include "sim/engine/tcp.h"
 #include "sim/scenario/scenario_command.h"
@@ -228,36 +229,56 @@ deliver(Cell *cell, const Event *event)
     }
 }
 
+static inline bool
+continues(const Event *event)
+{
+    return event->kind == EVENT_CHUNK &&
+           ((const Chunk *)event->data)->continues;
+}
+
 /* Only the program's work takes time. A write counts once, however the network
- * cuts it. */
+ * cuts it. A kernel has more timers with more threads, so only a fault slows
+ * these. */
 static inline SimTime
 service_time(const Cell *cell, const Event *event)
 {
-    bool is_free =
-        cell->service_time == 0 || cell->processes != CELL_PROCESSES_RUNNING ||
-        event->kind == EVENT_SOCKET || event->kind == EVENT_VISIT ||
-        (event->kind == EVENT_CHUNK && ((const Chunk *)event->data)->continues);
+    bool is_free = cell->service_time == 0 ||
+                   cell->processes != CELL_PROCESSES_RUNNING ||
+                   event->kind == EVENT_SOCKET || event->kind == EVENT_VISIT ||
+                   continues(event);
 
-    return is_free ? 0 : cell->service_time;
+    return is_free ? 0
+           : event->kind == EVENT_TIMER && cell->carrier->has_kernel
+               ? cell->slow_time
+               : cell->service_time;
 }
 
-/* Returns when the CPU has done the first event of the inbox. */
+/* Returns when the program gets @event, if no other one waits before it. */
 static SimTime
-done_at(const Cell *cell)
+due_at(const Cell *cell, const Event *event)
 {
-    const Event *first = cell->inbox->head->data;
+    SimTime service = service_time(cell, event);
+    SimTime at = MAX(event_at(event), cell->cpu_free_at) + service;
 
-    return MAX(event_at(first), cell->cpu_free_at) + service_time(cell, first);
+    if (cell->cpu != NULL) {
+        at += cell_cpu_foresee(cell, event);
+        at -= service == 0 ? MIN(cell->cpu->slack, at) : 0;
+    }
+    return at;
 }
 
-/* A paused or slow CPU takes events in the order in which they arrived. The
+/* A paused or busy CPU takes events in the order in which they arrived. The
  * program gets an input at the end of its CPU time, so its answer is late. */
 static bool
 must_wait(Cell *cell, const Event *event)
 {
-    bool idle = !cell->paused && service_time(cell, event) == 0 &&
-                cell->inbox->length == 0;
+    bool idle = !cell->paused && cell->inbox->length == 0 &&
+                service_time(cell, event) == 0;
 
+    if (idle && cell->cpu != NULL) {
+        idle = due_at(cell, event) <= cell->now;
+        cell->cpu->continues = continues(event);
+    }
     if (idle || !cell->up) {
         return false;
     }
@@ -282,15 +303,22 @@ run_inbox(Cell *cell)
     /* An event of an earlier incarnation gives no input, so the loop goes
      * on. */
     while (!cell->paused && cell->inbox->length > 0 && !cell->out->has_input &&
-           done_at(cell) <= cell->now) {
+           due_at(cell, cell->inbox->head->data) <= cell->now) {
         GList *item = g_queue_pop_head_link(cell->inbox);
         Event *event = item->data;
-        SimTime began = cell->now - service_time(cell, event);
+        SimTime service = service_time(cell, event);
 
+        if (cell->cpu != NULL) {
+            cell->cpu->arrived = event_at(event);
+            cell->cpu->service = service;
+            cell->cpu->continues = continues(event);
+        }
         event->at = cell->now;
         deliver(cell, event);
-        if (cell->out->has_input) {
-            usage_add(&cell->cpu_usage, began, cell->now);
+        if (cell->cpu != NULL && !cell->out->has_input) {
+            cell->cpu->arrived = cell->cpu->service = 0;
+        } else if (cell->cpu == NULL && cell->out->has_input) {
+            usage_add(&cell->cpu_usage, cell->now - service, cell->now);
             cell->cpu_free_at = cell->now;
         }
         if (cell->spare == NULL) {
@@ -310,7 +338,7 @@ cell_wake(Cell *cell)
     if (cell->paused || !cell->up || cell->inbox->length == 0) {
         return;
     }
-    at = MAX(done_at(cell), cell->now + 1);
+    at = MAX(due_at(cell, cell->inbox->head->data), cell->now + 1);
     if (cell->cpu_queued_at == 0 || at < cell->cpu_queued_at) {
         cell->cpu_queued_at = at;
         /* Observers tell a duplicate by its copy. */
@@ -387,8 +415,9 @@ start(Cell *cell, bool idle)
     }
     fact = cell_fact(cell, FACT_RESTART);
     fact->value = cell->incarnation;
-    if (cell->incarnation == 1 && (clock_ahead(&cell->clock, cell->now) != 0 ||
-                                   cell->clock.drift_ppb != 0)) {
+    if (cell->incarnation == 1 &&
+        ((SimTime)clock_ahead(&cell->clock, cell->now) > SCENARIO_CLOCK_SKEW ||
+         cell->clock.drift_ppb != 0)) {
         cell_tell_clock(cell);
     }
     if (!make_node(cell, &setup)) {
@@ -600,7 +629,13 @@ cell_step(Cell *cell)
     if (RARE(cell->forgotten > 0) && cell->world->scenario->node_count > 1) {
         refuse_wiped(&cell->out->fx);
     }
+    if (cell->cpu == NULL) {
+        cell_effects_apply(cell);
+        return;
+    }
+    cell_cpu_take(cell);
     cell_effects_apply(cell);
+    cell_cpu_pay(cell);
 }
 
 /* A live host halts a node whose files are gone when it meets a peer, before
@@ -874,6 +909,7 @@ cell_new(CellWorld *world, NodeId id, Carrier *carrier, const char *config,
         }
         cell->disk = disk_new(&disk, 0);
         cell->service_time = group->service_time;
+        cell->cpu = cell_cpu_new(world->scenario, group);
         cell->memory_budget = group->memory_budget;
     } else if (scenario_command_of(world->scenario, id) != NULL) {
         cell->disk = disk_new(&client_disk, 0);
@@ -907,6 +943,7 @@ cell_free(Cell *cell)
     }
     cell_links_free(cell);
     usage_clear(&cell->cpu_usage);
+    g_free(cell->cpu);
     cell->carrier->ops->free(cell->carrier);
     g_clear_pointer(&cell->disk, disk_free);
     g_array_free(cell->timers, TRUE);

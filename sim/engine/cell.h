@@ -114,6 +114,7 @@ typedef struct CellLink {
      * packet of this link. */
     uint64_t blamed;
     SimTime delay_back; /* of an acknowledgement */
+    SimTime ordered_at; /* the arrival of the last datagram that keeps order */
     uint64_t downlink;  /* of the peer, in bytes/s; 0: no limit */
     bool uses_tcp;      /* TCP has carried a datagram */
     bool cut_back;      /* for cell_link_cut_back(), at `checked_back` */
@@ -206,6 +207,7 @@ typedef struct CellOutput {
 
 /* Inputs that a program got in advance, and its effects. */
 typedef struct CellAhead CellAhead;
+typedef struct CellCpu CellCpu;
 typedef struct CellDownlink CellDownlink;
 
 /* Invariants, asserted by cell_handle() and cell_emit():
@@ -298,7 +300,8 @@ typedef struct Cell {
     SimTime disk_slow;      /* the part of each SYNC and READ that faults add */
     int64_t fault_drift;    /* of the clock's drift: what faults add, ppb */
 
-    SimTime service_time; /* CPU time of an input */
+    SimTime service_time; /* CPU time of an input, beside the costs of `cpu` */
+    CellCpu *cpu;         /* NULL: there are none */
     SimTime cpu_free_at;  /* the end of the latest input or pause */
     Usage cpu_usage;
     SimTime cpu_queued_at; /* of the EVENT_CPU that counts, or 0 */

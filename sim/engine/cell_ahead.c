@@ -52,8 +52,8 @@ may_look(const Cell *cell)
 {
     return cell->carrier->ops->batches && cell->up && !cell->paused &&
            cell->block == FACT_BLOCK_NONE && cell->service_time == 0 &&
-           cell->inbox->length == 0 && cell->downlink == NULL &&
-           !cell_knows_answer(cell);
+           cell->cpu == NULL && cell->inbox->length == 0 &&
+           cell->downlink == NULL && !cell_knows_answer(cell);
 }
 
 /* Returns how many messages follow each other, including @first. Events of the

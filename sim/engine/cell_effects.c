@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "nodes/scripts/maelstrom_wire.h"
+#include "sim/engine/cell_cpu.h"
 #include "sim/engine/tcp.h"
 #include "sim/util/mount_wire.h"
 
@@ -151,6 +152,7 @@ carry_out(Cell *cell, Effect *effect, uint64_t seq)
         change_disk(cell, effect);
         break;
     case EFFECT_SYNC:
+        cell_cpu_sync(cell->cpu);
         cell_disk_start_sync(cell, effect, seq);
         break;
     case EFFECT_READ:
@@ -232,6 +234,7 @@ send(Cell *cell, Effect *effect, uint64_t seq)
                       maelstrom_wire_datagram_max(effect->send.channel));
         return;
     }
+    cell_cpu_send(cell->cpu, link, size);
     bytes = whole(effect, size);
     if (link_is_stream(link)) {
         cell_scrap(cell, bytes_ref(bytes)); /* the stream may drop it now */
@@ -285,7 +288,8 @@ void
 cell_effects_datagram(Cell *cell, NodeId peer, Channel channel, uint64_t seq,
                       Bytes *bytes)
 {
-    CellLink *way = cell_link_for_datagram(cell, peer, bytes->size);
+    bool as_live = cell_sends_as_live(cell, channel);
+    CellLink *way = cell_link_for_datagram(cell, peer, bytes->size, as_live);
     PartitionVerdict verdict = cell_link_check(cell, peer, way);
     Fact *fact;
 
@@ -298,7 +302,7 @@ cell_effects_datagram(Cell *cell, NodeId peer, Channel channel, uint64_t seq,
         RARE(bytes->size > LINK_SEGMENT_SIZE || way->uses_tcp ||
              verdict == PARTITION_CUT || way->dial != NULL ||
              cell->uplink.rate != 0 ||
-             cell->world->scenario->stream_datagrams) &&
+             (as_live && cell_link_is_rough(way->link.config))) &&
         tcp_datagram_send(cell, way, (CellHeld){peer, channel, seq, bytes})) {
         return;
     }
@@ -328,6 +332,10 @@ cell_effects_datagram(Cell *cell, NodeId peer, Channel channel, uint64_t seq,
 
         one->at = MAX(one->at, cell->now + cell->world->scenario->floor);
         one->at = cell_explored(cell, one->at, seq);
+        if (as_live && channel != CHANNEL_UDP && way != NULL &&
+            way->peer != 0) {
+            one->at = way->ordered_at = MAX(one->at, way->ordered_at);
+        }
         if (one->corrupt && bytes->size > 0) {
             Bytes *damaged = bytes_copy(bytes->data, bytes->size);
             uint64_t bit = one->bit % (bytes->size * 8);
@@ -426,6 +434,7 @@ change_disk(Cell *cell, Effect *effect)
             fact->bytes = effect->parts[0];
             fact->size = fact->bytes.size;
         }
+        cell_cpu_write(cell->cpu, fact->size);
         astray = disk_write(cell->disk, file, effect->disk.offset,
                             effect->parts, effect->part_count);
         cell_disk_name_paths(cell, fact);

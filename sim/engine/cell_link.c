@@ -128,7 +128,7 @@ remembers(const NetemConfig *config)
 
 /* Returns NULL if a datagram of @size to @peer needs a link of its own. */
 static CellLink *
-common_link(Cell *cell, NodeId peer, size_t size)
+common_link(Cell *cell, NodeId peer, size_t size, bool as_live)
 {
     const NetemConfig *config = ways_between(cell->world->ways, cell->id, peer);
     GSList *at = cell->links.common;
@@ -136,7 +136,7 @@ common_link(Cell *cell, NodeId peer, size_t size)
 
     if (config == NULL || config->rate != 0 || remembers(config) ||
         size > LINK_SEGMENT_SIZE || cell->uplink.rate != 0 ||
-        cell->world->scenario->stream_datagrams ||
+        (as_live && cell_link_is_rough(config)) ||
         partition_check(cell->world->partition, cell->id, peer) !=
             PARTITION_OPEN ||
         ways_check(cell->world->ways, cell->id, peer) != PARTITION_OPEN) {
@@ -156,12 +156,12 @@ common_link(Cell *cell, NodeId peer, size_t size)
 }
 
 CellLink *
-cell_link_for_datagram(Cell *cell, NodeId peer, size_t size)
+cell_link_for_datagram(Cell *cell, NodeId peer, size_t size, bool as_live)
 {
     CellLink *link = cell_link_find(cell, peer);
 
     if (link == NULL && is_large(cell)) {
-        link = common_link(cell, peer, size);
+        link = common_link(cell, peer, size, as_live);
     }
     return link ?: add(cell, peer);
 }

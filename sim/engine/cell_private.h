@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Shared by the files of a cell. cell.c takes events and steps the program,
  * cell_effects.c carries out its effects, cell_disk.c waits for its disk,
- * cell_link.c has its links, cell_life.c handles crashes and other faults,
+ * cell_cpu.c counts its work, cell_link.c has its links, cell_life.c handles crashes and other faults,
  * cell_output.c keeps results until all observers have seen them, cell_ahead.c
  * hands over several inputs at once. */
 #ifndef SEEDBED_CELL_PRIVATE_H
@@ -95,8 +95,34 @@ void cell_drop_datagram(Cell *cell, const Event *event, const char *reason);
 bool cell_link_cut_back(const Cell *cell, NodeId peer, CellLink *link);
 /* Draws whether @config, which may be NULL, loses a packet that is no event. */
 bool cell_link_loses(CellLink *link, const NetemConfig *config);
-/* Like cell_link(), for a datagram of @size. The link may be a common one. */
-CellLink *cell_link_for_datagram(Cell *cell, NodeId peer, size_t size);
+/* Like cell_link(), for a datagram of @size, which may travel @as_live. The
+ * link may be a common one. */
+CellLink *cell_link_for_datagram(Cell *cell, NodeId peer, size_t size,
+                                 bool as_live);
+
+static inline bool
+cell_is_built_in(Channel channel)
+{
+    return channel <= CHANNEL_FORWARD && channel != CHANNEL_SCRIPT &&
+           channel != CHANNEL_ECHO;
+}
+
+/* Returns true if all datagrams of @channel travel as between live nodes. */
+static inline bool
+cell_sends_as_live(const Cell *cell, Channel channel)
+{
+    const Scenario *scenario = cell->world->scenario;
+
+    return scenario->datagrams_asked ? scenario->stream_datagrams
+                                     : cell_is_built_in(channel);
+}
+
+/* Returns true if TCP does more for single packets than to keep their order. */
+static inline bool
+cell_link_is_rough(const NetemConfig *config)
+{
+    return (config->words & ~(uint32_t)NETEM_DELAY) != 0;
+}
 /* Frees the links that are idle. No caller may hold a link. */
 COLD void cell_links_trim(Cell *cell);
 /* Gives new random streams to all links. */

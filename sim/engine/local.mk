@@ -2,6 +2,7 @@
 libsim_a_SOURCES += %D%/setting_hint.c %D%/setting_hint.h
 libsim_a_SOURCES += %D%/cell.c %D%/cell.h
 libsim_a_SOURCES += %D%/cell_ahead.c
+libsim_a_SOURCES += %D%/cell_cpu.c %D%/cell_cpu.h
 libsim_a_SOURCES += %D%/cell_block.c
 libsim_a_SOURCES += %D%/cell_child.c
 libsim_a_SOURCES += %D%/cell_disk.c %D%/cell_downlink.c

@@ -15,22 +15,20 @@ has_connection(const Cell *cell, const CellHeld *datagram)
 {
     const Scenario *scenario = cell->world->scenario;
     Channel channel = datagram->channel;
-    bool built_in = channel <= CHANNEL_FORWARD && channel != CHANNEL_SCRIPT &&
-                    channel != CHANNEL_ECHO;
 
-    return (built_in || scenario->stream_datagrams) && channel != CHANNEL_UDP &&
-           datagram->peer != cell->id && cell->up &&
+    return (cell_is_built_in(channel) || scenario->stream_datagrams) &&
+           channel != CHANNEL_UDP && datagram->peer != cell->id && cell->up &&
            scenario_command_of(scenario, cell->id) == NULL &&
            scenario_command_of(scenario, datagram->peer) == NULL;
 }
 
-/* Single packets stay free to be lost, doubled and reordered, because that
- * tests a protocol. TCP decides the speed of all others. */
+/* TCP decides the speed of all but single packets. Unless these travel as live,
+ * they stay free to be lost, doubled and reordered. */
 static bool
-needs_tcp(const Cell *cell, const StreamEnd *end, size_t size)
+needs_tcp(const Cell *cell, const StreamEnd *end, size_t size, bool as_live)
 {
-    return cell->world->scenario->stream_datagrams ||
-           size > LINK_SEGMENT_SIZE || cell->uplink.busy_until > cell->now ||
+    return as_live || size > LINK_SEGMENT_SIZE ||
+           cell->uplink.busy_until > cell->now ||
            (end != NULL &&
             (end->unsent_bytes > 0 || end->ordered_until > cell->now));
 }
@@ -73,10 +71,10 @@ tcp_datagram_send(Cell *cell, CellLink *way, CellHeld datagram)
     LinkId link = link_datagram(peer);
     StreamEnd *end = tcp_find(cell, link);
     size_t size = datagram.bytes->size;
-    bool waits;
+    bool as_live = cell_sends_as_live(cell, datagram.channel), waits;
     Chunk *chunk;
 
-    if (end != NULL && cell->world->scenario->stream_datagrams) {
+    if (end != NULL && as_live) {
         probe_idle(cell, way, end);
     }
     waits = way->dial != NULL && tcp_dial_waits(cell, way);
@@ -99,7 +97,7 @@ tcp_datagram_send(Cell *cell, CellLink *way, CellHeld datagram)
         bytes_unref(datagram.bytes);
         return true;
     }
-    if (size == 0 || !needs_tcp(cell, end, size) ||
+    if (size == 0 || !needs_tcp(cell, end, size, as_live) ||
         !has_connection(cell, &datagram)) {
         if (end != NULL && end->unsent_bytes == 0) {
             scoreboard_keep_warm(&end->board, cell->now);

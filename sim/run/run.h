@@ -332,8 +332,10 @@ typedef struct RunResult {
     RunStall stall;
     CommandRefusal refusals[COMMAND_REFUSALS_SHOWN];
     Evidence evidence; /* the lacks that count for RunOptions.evidence */
-    bool served;       /* a client was served; see run_clients.c */
-    bool unproven;     /* `unknown` tells the first of them */
+    /* For each group: of the node with the most CPU time; see cell_cpu.h. */
+    CpuWork cpu_work[SCENARIO_GROUPS_MAX];
+    bool served;   /* a client was served; see run_clients.c */
+    bool unproven; /* `unknown` tells the first of them */
     /* Hashes of scenario.yaml, plan.yaml and the files of node program and
      * companion. 0: there is none. */
     uint64_t scenario_hash, plan_hash, program_hash, companion_hash;

@@ -450,9 +450,12 @@ find_links(const RunObserver *observer, const RunResult *result)
     }
     for (unsigned i = 0; i < scenario->client_group_count; i++) {
         const ClientGroup *group = &scenario->clients[i];
-        const char *place = group->region != NULL && !regions ? "region"
-                            : group->zone != NULL && !zones   ? "zone"
-                                                              : NULL;
+        const char *place =
+            group->region != NULL && !regions &&
+                    !g_str_equal(group->region, SCENARIO_NO_REGION)
+                ? "region"
+            : group->zone != NULL && !zones ? "zone"
+                                            : NULL;
 
         if (place != NULL) {
             g_snprintf(key, sizeof key, "clients.%u.%s", i, place);
@@ -555,6 +558,23 @@ find_checks(const RunObserver *observer, const RunResult *result)
     }
 }
 
+/* A free CPU serves any rate. */
+static void
+find_costs(const RunObserver *observer, const RunResult *result)
+{
+    char **line = observer->scenario->expect.criteria.lines;
+
+    for (Criterion one; line != NULL && *line != NULL; line++) {
+        if (run_metric(result, METRIC(cpu_unknown)) > 0 &&
+            criterion_parse(*line, &one, NULL) && one.at_least &&
+            one.unit == CRITERION_RATE &&
+            one.bound > (uint64_t)1000 * SCENARIO_CPU_SAFE_RATE) {
+            checks_lack(observer->checks, EVIDENCE_MOST, "nodes.cpu",
+                        "%s: not judged, because " SCENARIO_CPU_ADVICE, *line);
+        }
+    }
+}
+
 void
 run_evidence_find(const RunObserver *observer, const RunResult *result)
 {
@@ -566,4 +586,5 @@ run_evidence_find(const RunObserver *observer, const RunResult *result)
     find_orders(observer);
     find_links(observer, result);
     find_checks(observer, result);
+    find_costs(observer, result);
 }

@@ -12,6 +12,7 @@
 #include "sim/run/run_host_files.h"
 #include "sim/run/signature.h"
 #include "sim/run/stored_files.h"
+#include "sim/scenario/scenario_stored.h"
 #include "sim/util/build_id.h"
 #include "sim/util/json_read.h"
 #include "sim/util/json_text.h"
@@ -323,6 +324,14 @@ read_json(RunFolder *folder, const char *path, GError **error)
     const char *missing = NULL;
 
     if (root == NULL) {
+        return false;
+    }
+    if (json_read_number(root, "format") > SCENARIO_STORED_FORMAT) {
+        g_set_error(error, RUN_FOLDER_ERROR, 0,
+                    "%s: found the format %" PRId64 ", expected at most %d; "
+                    "open it with a newer Seedbed",
+                    path, json_read_number(root, "format"),
+                    SCENARIO_STORED_FORMAT);
         return false;
     }
     if (!read_object(folder, root, &missing)) {

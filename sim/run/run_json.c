@@ -11,6 +11,7 @@
 #include "sim/run/signature.h"
 #include "sim/run/stall_output.h"
 #include "sim/run/stored_code.h"
+#include "sim/scenario/scenario_stored.h"
 #include "sim/util/build_id.h"
 #include "sim/util/json_text.h"
 #include "sim/util/shell_word.h"
@@ -58,6 +59,7 @@ run_json(const RunOptions *options, const RunResult *result)
 
     digest_text(result->digest, digest);
     json_builder_begin_object(json);
+    MEMBER("format", int, SCENARIO_STORED_FORMAT);
     MEMBER("scenario", string, result->name);
     MEMBER("scenario_path", string, path);
     MEMBER("seed", string, seed);

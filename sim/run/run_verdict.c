@@ -9,6 +9,7 @@
 #include "sim/companion/trace_words.h"
 #include "sim/anomalies/anomaly_text.h"
 #include "sim/linearizability/linear_text.h"
+#include "sim/engine/cell_cpu.h"
 #include "sim/run/run_evidence.h"
 #include "sim/run/run_expect.h"
 #include "sim/run/signature.h"
@@ -229,6 +230,7 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
         checks_totals(observer->checks, true, set_metric, &totals);
         add_failovers(observer, result);
     }
+    cell_cpu_find_most(engine_cells(observer->engine), result->cpu_work);
     result->sent = run_metric(result, METRIC(messages_sent));
     result->delivered = run_metric(result, METRIC(messages_delivered));
     result->dropped = run_metric(result, METRIC(messages_dropped));

@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 libsim_a_SOURCES += %D%/catalogue.c %D%/catalogue.h
+libsim_a_SOURCES += %D%/scenario_cpu.c %D%/scenario_cpu.h
+libsim_a_SOURCES += %D%/scenario_stored.c %D%/scenario_stored.h
 libsim_a_SOURCES += %D%/scenario_secrets.c
 libsim_a_SOURCES += %D%/scenario_secrets.h
 libsim_a_SOURCES += %D%/scenario_source.c

@@ -56,6 +56,8 @@ static bool judge_topology(ScenarioReader *reader, const YamlNode *root,
                            const Scenario *scenario);
 static bool judge_hosts(ScenarioReader *reader, const YamlNode *root,
                         const Scenario *scenario);
+static bool judge_regions(ScenarioReader *reader, const YamlNode *root,
+                          const Scenario *scenario);
 static bool judge_rates(ScenarioReader *reader, const YamlNode *root,
                         const Scenario *scenario);
 
@@ -161,6 +163,8 @@ read_all(ScenarioReader *reader, const YamlNode *root, uint64_t seed,
         scenario_read_find(root, "expect.drained_allows_loss") != NULL;
     scenario->expect.linearizable_asked =
         scenario_read_find(root, "expect.linearizable") != NULL;
+    scenario->datagrams_asked =
+        scenario_read_find(root, "network.stream.datagrams") != NULL;
     scenario->swarm_asked = scenario_read_find(root, "faults.swarm") != NULL;
     if (!good || !scenario_groups_read(reader, root, scenario)) {
         return false;
@@ -364,6 +368,7 @@ judge(ScenarioReader *reader, const YamlNode *root, const Scenario *scenario)
     return judge_core(reader, root, scenario) &&
            judge_topology(reader, root, scenario) &&
            judge_hosts(reader, root, scenario) &&
+           judge_regions(reader, root, scenario) &&
            judge_rates(reader, root, scenario);
 }
 
@@ -457,6 +462,45 @@ judge_hosts(ScenarioReader *reader, const YamlNode *root,
 
         return scenario_read_refuse(reader, scenario_read_find(root, "clients"),
                                     false, "clients", what);
+    }
+    return true;
+}
+
+/* A host without a region would be next to all regions at once. */
+static bool
+judge_regions(ScenarioReader *reader, const YamlNode *root,
+              const Scenario *scenario)
+{
+    const char *region = NULL;
+    g_autofree char *key = NULL, *what = NULL;
+
+    for (NodeId id = 1; region == NULL && id <= scenario->node_count; id++) {
+        region = scenario_region(scenario, id);
+    }
+    for (unsigned i = 0; region != NULL && i < scenario->group_count; i++) {
+        if (scenario->groups[i].regions == NULL) {
+            key = g_strconcat(scenario->groups[i].path, "regions", NULL);
+            what = g_strdup_printf(
+                "found no such key, expected a list such as [%s], "
+                "because other nodes have regions",
+                region);
+            return scenario_read_refuse(reader, scenario->groups[i].item, false,
+                                        key, what);
+        }
+    }
+    for (unsigned i = 0; region != NULL && i < scenario->client_group_count;
+         i++) {
+        if (scenario->clients[i].region == NULL &&
+            scenario->clients[i].on == NULL) {
+            key = g_strdup_printf("clients.%u.region", i);
+            what = g_strdup_printf(
+                "found no such key, expected a region such as %s, "
+                "because the nodes have regions",
+                region);
+            return scenario_read_refuse(
+                reader, scenario_read_find(root, "clients")->items[i], false,
+                key, what);
+        }
     }
     return true;
 }

@@ -10,6 +10,7 @@
 #include "netmodel/netem.h"
 #include "nodes/node.h"
 #include "sim/scenario/plan.h"
+#include "sim/scenario/scenario_cpu.h"
 #include "sim/scenario/scenario_image.h"
 
 /* The default of network.stream.reset for step programs. */
@@ -108,6 +109,12 @@ typedef struct ScenarioCommand {
     char *log[SCENARIO_LOG_COUNT]; /* regular expressions */
 } ScenarioCommand;
 
+/* In place of a region: the host is next to all others. */
+#define SCENARIO_NO_REGION "none"
+/* The default of nodes.clock.offset. A packet takes longer, so no message seems
+ * to come from the future. Such a clock counts as right. */
+#define SCENARIO_CLOCK_SKEW (10 * SIM_US)
+
 #define SCENARIO_NODES_MAX    16000u
 #define SCENARIO_GROUPS_MAX   32u /* of nodes */
 #define SCENARIO_PROGRAMS_MAX 8u  /* of upgrades */
@@ -139,9 +146,10 @@ typedef struct ScenarioGroup {
     SimTime clock_offset_max;    /* each node draws 0..max at its start */
     int64_t clock_drift_ppb_max; /* each node draws -max..max */
     uint64_t uplink, downlink;   /* bytes/s; 0: unlimited */
-    SimTime service_time;        /* CPU time of each input; 0: none */
-    unsigned inbox_max;          /* that can wait for the CPU */
-    uint64_t memory_budget;      /* 0: no budget */
+    SimTime service_time;        /* further CPU time of each input; 0: none */
+    ScenarioCpu cpu;
+    unsigned inbox_max;                       /* that can wait for the CPU */
+    uint64_t memory_budget;                   /* 0: no budget */
     SimTime disk_write, disk_sync, disk_read; /* base latency */
     SimTime disk_sync_p99;                    /* 0: syncs have no long tail */
     SimTime disk_jitter; /* SYNC and READ take up to this much longer */
@@ -284,6 +292,7 @@ typedef struct Scenario {
     LinkRule *rules;          /* network.rules, in order; the last one counts */
     unsigned rule_count;
     bool stream_datagrams;  /* all datagrams travel over TCP */
+    bool datagrams_asked;   /* if not, those of built-in protocols do */
     bool checksums;         /* damaged datagrams are dropped */
     SimTime stream_retry;   /* first retransmission */
     SimTime stream_reset;   /* 0: not set, and there are Linux programs */

@@ -38,8 +38,12 @@ scenario_groups_read(ScenarioReader *reader, const YamlNode *root,
         good = add_group(reader, root, scenario, &scenario->groups[i]);
         g_string_truncate(reader->path, 0);
     }
-    return good && scenario_command_read_nodes(reader, root, scenario) &&
-           deal_regions(reader, root, scenario);
+    good = good && scenario_command_read_nodes(reader, root, scenario);
+    for (unsigned i = 0; good && i < scenario->group_count; i++) {
+        scenario_cpu_fill(&scenario->groups[i].cpu,
+                          scenario->groups[i].program);
+    }
+    return good && deal_regions(reader, root, scenario);
 }
 
 static bool
@@ -360,12 +364,12 @@ scenario_region(const Scenario *scenario, NodeId id)
     NodeId machine = scenario_machine(scenario, id);
     const ScenarioGroup *nodes = scenario_node_group(scenario, machine);
     const ClientGroup *clients = scenario_client_group(scenario, id);
+    const char *name =
+        nodes == NULL            ? (clients != NULL ? clients->region : NULL)
+        : nodes->regions != NULL ? nodes->regions[machine - nodes->first]
+                                 : NULL;
 
-    if (nodes != NULL) {
-        return nodes->regions != NULL ? nodes->regions[machine - nodes->first]
-                                      : NULL;
-    }
-    return clients != NULL ? clients->region : NULL;
+    return g_strcmp0(name, SCENARIO_NO_REGION) != 0 ? name : NULL;
 }
 
 const char *

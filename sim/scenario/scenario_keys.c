@@ -13,6 +13,7 @@
 #define SIZE_MOST       ((int64_t)1 << 60)
 #define VALUE_MOST      ((int64_t)1 << 20)
 #define OPERATIONS_MOST ((int64_t)1000000000000)
+#define MINUTE          ((int64_t)60 * 1000000000)
 #define WORD_MAX        64u
 
 static const char *const type_names[] = {
@@ -20,6 +21,7 @@ static const char *const type_names[] = {
     [SCENARIO_TYPE_COUNT] = "whole number",
     [SCENARIO_TYPE_COUNT64] = "whole number",
     [SCENARIO_TYPE_DURATION] = "duration",
+    [SCENARIO_TYPE_FINE_TIME] = "duration, in steps of 0.001 ns",
     [SCENARIO_TYPE_SHIFT] = "signed duration",
     [SCENARIO_TYPE_SIZE] = "size",
     [SCENARIO_TYPE_BYTE_RATE] = "bytes per second",

@@ -12,6 +12,7 @@ typedef enum ScenarioType {
     SCENARIO_TYPE_COUNT,      /* unsigned */
     SCENARIO_TYPE_COUNT64,    /* uint64_t */
     SCENARIO_TYPE_DURATION,   /* SimTime */
+    SCENARIO_TYPE_FINE_TIME,  /* uint64_t: picoseconds */
     SCENARIO_TYPE_SHIFT,      /* int64_t: a duration that may be negative */
     SCENARIO_TYPE_SIZE,       /* uint64_t: bytes */
     SCENARIO_TYPE_BYTE_RATE,  /* uint64_t: bytes a second */
@@ -70,6 +71,7 @@ typedef enum ScenarioWords {
     SCENARIO_EMPTY, /* may be missing: then it is 0 */
     SCENARIO_EMPTY_OR_NEVER,
     SCENARIO_READY, /* ready: SIM_NEVER, until scenario_waits_read() */
+    SCENARIO_AUTO,  /* auto: SIM_NEVER, which is not written */
 } ScenarioWords;
 
 typedef struct ScenarioField {

@@ -429,6 +429,10 @@ bool
 scenario_read_number(ScenarioReader *reader, const ScenarioField *field,
                      const char *key, const YamlNode *node, void *into)
 {
+    static const char *const endless[] = {[SCENARIO_NEVER] = "never",
+                                          [SCENARIO_EMPTY_OR_NEVER] = "never",
+                                          [SCENARIO_READY] = "ready",
+                                          [SCENARIO_AUTO] = "auto"};
     ScenarioType type = field->type == SCENARIO_TYPE_AMOUNT
                             ? scenario_read_amount_type(reader->kind)
                             : field->type;
@@ -442,12 +446,7 @@ scenario_read_number(ScenarioReader *reader, const ScenarioField *field,
     }
     if (field->words == SCENARIO_NONE && strcmp(node->text, "none") == 0) {
         low = high = 0;
-    } else if ((field->words == SCENARIO_NEVER ||
-                field->words == SCENARIO_EMPTY_OR_NEVER ||
-                field->words == SCENARIO_READY) &&
-               strcmp(node->text,
-                      field->words == SCENARIO_READY ? "ready" : "never") ==
-                   0) {
+    } else if (g_strcmp0(node->text, endless[field->words]) == 0) {
         *(SimTime *)into = SIM_NEVER;
         return true;
     } else if (ranges ? !scenario_value_range(type, node->text, &low, &high)

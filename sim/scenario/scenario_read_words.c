@@ -523,6 +523,9 @@ region_of(ScenarioReader *reader, const char *key, const YamlNode *node)
     GString *names = NULL;
 
     if (node->kind == YAML_KIND_SCALAR) {
+        if (g_str_equal(node->text, SCENARIO_NO_REGION)) {
+            return g_strdup(node->text);
+        }
         region = regions_find(node->text);
     }
     if (region != REGIONS_NONE) {

@@ -5,6 +5,8 @@
 
 #include <string.h>
 
+#include "netmodel/netem.h"
+
 /* A time of netem, whose unit may follow a blank. */
 #define TIME "\\+? ?[0-9.]+(?: ?[^ 0-9]{1,3})?"
 
@@ -148,7 +150,11 @@ node_at(const YamlTree *tree, const char *path)
 static char *
 replaced(const char *text, const char *word, const char *value)
 {
-    g_auto(GStrv) parts = g_strsplit_set(text, " \t\n", 0);
+    NetemConfig config;
+    /* In the usual form, each word has one name and its own options. */
+    g_autofree char *usual =
+        netem_parse(text, NULL, &config, NULL) ? netem_text(&config) : NULL;
+    g_auto(GStrv) parts = g_strsplit_set(usual ?: text, " \t\n", 0);
     GString *out = g_string_new(NULL);
     g_autoptr(GString) old = g_string_new(NULL);
     bool drop = false;

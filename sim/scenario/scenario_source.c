@@ -10,6 +10,7 @@
 #include "sim/scenario/scenario_secrets.h"
 #include "sim/scenario/scenario.h"
 #include "sim/scenario/scenario_set.h"
+#include "sim/scenario/scenario_stored.h"
 
 /* The last translation that was given out as a text. Only its tree has the
  * lines of the user's files, which errors name. */
@@ -109,6 +110,8 @@ load(const char *path, const char *const *sets, unsigned set_count,
         tree = scenario_source_translator->translate(file, path, sets,
                                                      set_count, error);
         yaml_tree_free(file);
+    } else if (tree != NULL && !scenario_stored_migrate(tree, path, error)) {
+        g_clear_pointer(&tree, yaml_tree_free);
     }
     for (unsigned i = 0; tree != NULL && !*translated && i < set_count; i++) {
         if (scenario_source_takes_set(sets[i])) {

@@ -12,6 +12,9 @@
 #include "sim/scenario/scenario_value.h"
 #include "sim/scenario/yaml/yaml_tree.h"
 
+/* Its absence means neither true nor false. */
+#define DATAGRAMS "network.stream.datagrams"
+
 const char *const scenario_text_operations[5] = {"read", "write", "cas",
                                                  "append", "delete"};
 
@@ -146,6 +149,9 @@ is_asked(const Scenario *scenario, const char *path)
            (!g_str_has_prefix(path, "question.") ||
             (g_str_equal(path, "question.limits") &&
              scenario->limits.lines != NULL)) &&
+           (strcmp(path, DATAGRAMS) != 0 || scenario->datagrams_asked) &&
+           (!g_str_has_prefix(path, "nodes.cpu.") ||
+            scenario->plain.cpu.call != SCENARIO_CPU_UNKNOWN) &&
            (strcmp(path, "faults.guided") != 0 || scenario->guided) &&
            (!g_str_has_prefix(path, "shared_start.") ||
             scenario->shared_start != NULL) &&
@@ -334,7 +340,11 @@ append_number(GString *out, const ScenarioField *field, const void *member,
     }
     if ((field->words == SCENARIO_EMPTY ||
          field->words == SCENARIO_EMPTY_OR_NEVER) &&
-        value == 0 && field->type != SCENARIO_TYPE_AMOUNT) {
+        value == 0 && field->type != SCENARIO_TYPE_AMOUNT &&
+        !g_str_equal(field->path, DATAGRAMS)) {
+        return false;
+    }
+    if (field->words == SCENARIO_AUTO && value == -1) {
         return false;
     }
     if (field->words == SCENARIO_NONE && value == 0) {

@@ -9,6 +9,7 @@
 
 static bool parse_bool(const char *text, int64_t *value);
 static bool parse_signed(const char *text, int64_t *value);
+static bool parse_fine_time(const char *text, int64_t *value);
 static bool parse_ppm(const char *text, int64_t *value);
 static bool parse_byte_rate(const char *text, int64_t *value);
 static bool parse_operations(const char *text, int64_t *value);
@@ -47,6 +48,8 @@ scenario_value_parse(ScenarioType type, const char *given, int64_t *value)
     case SCENARIO_TYPE_FRACTION:
         good = quantity_fraction(text, &number, NULL);
         return take(good, number, value);
+    case SCENARIO_TYPE_FINE_TIME:
+        return parse_fine_time(text, value);
     case SCENARIO_TYPE_SHIFT:
         return parse_signed(text, value);
     case SCENARIO_TYPE_PPM:
@@ -110,6 +113,8 @@ scenario_value_expected(ScenarioType type)
     case SCENARIO_TYPE_DURATION_RANGE:
         return "a duration or a range such as \"150..300 ms\" (ns us ms s min "
                "h d)";
+    case SCENARIO_TYPE_FINE_TIME:
+        return "a duration such as \"0.25 ns\"";
     case SCENARIO_TYPE_SIZE:
         return "a size such as \"64 KiB\"";
     case SCENARIO_TYPE_FRACTION:
@@ -154,6 +159,8 @@ scenario_value_text(ScenarioType type, int64_t value)
     case SCENARIO_TYPE_SHIFT:
         text = quantity_text_duration(size);
         return g_strconcat(sign, text, NULL);
+    case SCENARIO_TYPE_FINE_TIME:
+        return decimal_text(size, 1000, " ns");
     case SCENARIO_TYPE_SIZE:
         return quantity_text_size(size);
     case SCENARIO_TYPE_BYTE_RATE:
@@ -213,6 +220,18 @@ parse_signed(const char *text, int64_t *value)
     }
     *value = negative ? -*value : *value;
     return true;
+}
+
+static bool
+parse_fine_time(const char *text, int64_t *value)
+{
+    uint64_t number = 0;
+    bool good = quantity_duration(text, &number, NULL)
+                    ? g_uint64_checked_mul(&number, number, 1000)
+                    : g_str_has_suffix(text, "ns") &&
+                          decimal(text, strlen(text) - 2, 1000, &number);
+
+    return take(good, number, value);
 }
 
 static bool

@@ -20,7 +20,8 @@ wrong_clocks(const Scenario *scenario)
     for (unsigned i = 0; i < scenario->group_count; i++) {
         const ScenarioGroup *group = &scenario->groups[i];
 
-        count += group->clock_offset_max > 0 ? group->count : 0;
+        count +=
+            group->clock_offset_max > SCENARIO_CLOCK_SKEW ? group->count : 0;
         count += group->clock_drift_ppb_max > 0 ? group->count : 0;
     }
     return count;

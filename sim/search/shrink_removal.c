@@ -90,6 +90,12 @@ shrink_removal_list(const Scenario *scenario, bool workload)
     return removals;
 }
 
+static bool
+is_region(const char *name)
+{
+    return name != NULL && !g_str_equal(name, SCENARIO_NO_REGION);
+}
+
 static void
 list_nodes(const ScenarioGroup *group, unsigned index, GArray *removals)
 {
@@ -97,9 +103,10 @@ list_nodes(const ScenarioGroup *group, unsigned index, GArray *removals)
     if (condition) {                                                           \
         add(removals, kind, index, 0);                                         \
     }
-    ADD_IF(group->regions != NULL, REMOVE_REGIONS)
+    ADD_IF(is_region(group->regions != NULL ? *group->regions : NULL),
+           REMOVE_REGIONS)
     ADD_IF(group->service_time > 0, REMOVE_SERVICE)
-    ADD_IF(group->clock_offset_max > 0, REMOVE_OFFSET)
+    ADD_IF(group->clock_offset_max > SCENARIO_CLOCK_SKEW, REMOVE_OFFSET)
     ADD_IF(group->clock_drift_ppb_max > 0, REMOVE_DRIFT)
     ADD_IF(group->memory_budget > 0, REMOVE_MEMORY)
     ADD_IF(group->disk_jitter + group->disk_sync_p99 > 0, REMOVE_DISK_JITTER)
@@ -129,7 +136,7 @@ list_clients(const Scenario *scenario, GArray *removals)
              line++) {
             add(removals, REMOVE_CLIENT_CONFIG, i, line);
         }
-        if (group->region != NULL) {
+        if (is_region(group->region)) {
             add(removals, REMOVE_CLIENT_REGION, i, 0);
         }
     }
@@ -221,7 +228,10 @@ take_nodes(Scenario *scenario, const ShrinkRemoval *removal)
         take_config(group, removal->part);
         break;
     case REMOVE_REGIONS:
-        g_clear_pointer(&group->regions, g_strfreev);
+        for (char **at = group->regions; *at != NULL; at++) {
+            g_free(*at);
+            *at = g_strdup(SCENARIO_NO_REGION);
+        }
         break;
     case REMOVE_SERVICE:
         group->service_time = 0;
@@ -269,7 +279,8 @@ take_clients(Scenario *scenario, const ShrinkRemoval *removal)
         group->value_size = VALUE_SIZE;
         break;
     case REMOVE_CLIENT_REGION:
-        g_clear_pointer(&group->region, g_free);
+        g_free(group->region);
+        group->region = g_strdup(SCENARIO_NO_REGION);
         break;
     case REMOVE_CLIENT_CONFIG:
         take_line(group->config.lines, removal->part);

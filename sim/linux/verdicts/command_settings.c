@@ -230,6 +230,9 @@ command_settings_new(const Scenario *scenario, NodeId id, const char *text,
     add_memory(settings, nodes != NULL ? nodes->memory_budget : 0,
                command->memory_limit);
     kernel_settings_cpus(settings, MAX(command->cpus, 1));
+    if (nodes != NULL && nodes->cpu.call != SCENARIO_CPU_UNKNOWN) {
+        kernel_settings_cpu_known(settings);
+    }
     if (command->maelstrom != NULL) {
         g_autofree char *init = maelstrom_message_init(scenario, id);
 

@@ -539,12 +539,56 @@ count_pile_ups(QuestionAnswer *answer, const SweepTable *table, GError **error)
     return good;
 }
 
+static bool
+asks_for_rate(const QuestionAnswer *answer)
+{
+    bool rate = answer->question->varies_load;
+
+    for (unsigned i = 0; i <= QUESTION_GOAL; i++) {
+        const QuestionMeasure *one = &answer->measures[i];
+
+        rate |= one->title != NULL && one->unit == CRITERION_RATE &&
+                (i == QUESTION_GOAL ||
+                 (one->at_least && one->bound > 1e3 * SCENARIO_CPU_SAFE_RATE));
+    }
+    return rate;
+}
+
+/* Withdraws an answer about a rate that a free CPU has served. */
+static bool
+doubt_free_cpus(QuestionAnswer *answer, const SweepTable *table, GError **error)
+{
+    SweepTableMetric metric = {};
+    bool good = true;
+
+    if (asks_for_rate(answer) &&
+        sweep_table_metric(table, METRIC(cpu_unknown), &metric, NULL)) {
+        good = read_values(answer, table, &metric, QUESTION_COST, error);
+        for (QuestionCase *one = answer->cases;
+             one < answer->cases + answer->case_count; one++) {
+            if (one->outcome == QUESTION_FOUND &&
+                question_answer_figures(one->best, 0, QUESTION_COST)
+                        .above_zero > 0) {
+                one->outcome = QUESTION_FREE_CPU;
+                for (unsigned i = 0; i < answer->value_count; i++) {
+                    one->points[i].chosen = false;
+                }
+            }
+        }
+    }
+    sweep_table_metric_clear(&metric);
+    return good;
+}
+
 bool
 question_answer_costs(QuestionAnswer *answer, const SweepTable *table,
                       GError **error)
 {
     g_autoptr(GArray) choices = sweep_choice_new(table, NULL, error);
 
+    if (choices == NULL || !doubt_free_cpus(answer, table, error)) {
+        return false;
+    }
     answer->identical = true;
     for (unsigned i = 0; i < table->variants->len; i++) {
         const SweepTableVariant *one =
@@ -557,7 +601,7 @@ question_answer_costs(QuestionAnswer *answer, const SweepTable *table,
                  .points[at / answer->case_count % answer->value_count]
                  .tried;
     }
-    for (unsigned i = 0; choices != NULL && i < choices->len; i++) {
+    for (unsigned i = 0; i < choices->len; i++) {
         const SweepTableMetric *metric =
             &g_array_index(choices, SweepChoice, i).metric;
         Criterion subject;
@@ -577,7 +621,7 @@ question_answer_costs(QuestionAnswer *answer, const SweepTable *table,
             }
         }
     }
-    return choices != NULL && count_pile_ups(answer, table, error);
+    return count_pile_ups(answer, table, error);
 }
 
 void

@@ -104,6 +104,7 @@ typedef enum QuestionOutcome {
     QUESTION_UNFINISHED, /* runs are missing */
     QUESTION_UNMEASURED, /* no run has a value of a limit or the goal */
     QUESTION_UNKNOWN,    /* a value might do, but its runs have no verdict */
+    QUESTION_FREE_CPU,   /* the rate that was found may need a real CPU */
     QUESTION_NONE,       /* no value keeps the limits */
     QUESTION_FOUND,
 } QuestionOutcome;

@@ -584,6 +584,10 @@ say_decision(GString *out, const QuestionAnswer *answer,
         g_string_append(out, "there is no answer, because each value that may "
                              "do has runs without a verdict");
         break;
+    case QUESTION_FREE_CPU:
+        SAY(out, "there is no answer, because with %s " SCENARIO_CPU_ADVICE,
+            one->best->label);
+        break;
     case QUESTION_NONE:
         say_none(out, answer, one);
         break;

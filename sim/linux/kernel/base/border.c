@@ -20,9 +20,15 @@ static size_t bytes_used;
 static Stream dice;
 static uint64_t call_count, call_hash, call_count_told;
 static const char *settings = MAILBOX->settings;
-static bool ending;
+static bool ending, cpu_known;
 void (*border_on_exchange)(void);
 int64_t (*border_wall_correction)(void);
+
+SimTime
+border_cost(SimTime time)
+{
+    return cpu_known ? time / 16 : time;
+}
 
 SimTime
 border_wall(void)
@@ -189,6 +195,7 @@ border_start(void)
         border_first_boot =
             input->start.incarnation == 1 || settings_replaced();
         wall_ahead = settings_wall_ahead();
+        cpu_known = settings_cpu_known();
     }
     wall_offset = input->wall + wall_ahead - input->now;
     dice = (Stream){dice_u64(&input->dice, 0), 0};

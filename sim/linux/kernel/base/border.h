@@ -16,6 +16,10 @@ extern SimTime border_now;
 extern bool border_first_boot; /* of the node, or of its new container */
 #define BORDER_STEP (200 * SIM_US)
 
+/* Returns the time for work that usually takes @time. If the engine charges
+ * the costs of nodes.cpu, only so much is left that loops still end. */
+SimTime border_cost(SimTime time);
+
 SimTime border_wall(void);
 /* NULL, or returns how far programs have set the wall clock ahead. */
 extern int64_t (*border_wall_correction)(void);

@@ -48,7 +48,7 @@ sys_descriptor_read(File *file, UserBytes to, off_t offset)
         result = file->kind->read(file, &to, offset);
     } while (result == -EAGAIN && (to.flags & RWF_NOWAIT) == 0 &&
              (result = descriptor_wait(file, deadline)) == 0);
-    border_now += (SimTime)MAX(result, 0) * BYTE_TIME;
+    border_now += border_cost((SimTime)MAX(result, 0) * BYTE_TIME);
     thread_current->process->read.calls++;
     thread_current->process->read.bytes += (size_t)MAX(result, 0);
     return result;
@@ -75,7 +75,7 @@ sys_descriptor_write(File *file, UserBytes from, off_t offset)
             return done > 0 ? done : result;
         }
         done += result;
-        border_now += (SimTime)result * BYTE_TIME;
+        border_now += border_cost((SimTime)result * BYTE_TIME);
         thread_current->process->written.calls += done == result;
         thread_current->process->written.bytes += (size_t)result;
         if (from.left == 0) {

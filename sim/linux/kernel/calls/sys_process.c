@@ -409,7 +409,7 @@ sys_setsid(void)
 long
 sys_sched_yield(void)
 {
-    border_now += YIELD_TIME;
+    border_now += border_cost(YIELD_TIME);
     thread_yield();
     return 0;
 }

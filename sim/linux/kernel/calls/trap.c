@@ -276,7 +276,8 @@ enter(void)
         fault.si_addr = cause.si_addr;
         delivery_fault(&fault);
     }
-    thread_spend(CALL_TIME + burst_add_calls(1 + readings / POLLING_READINGS));
+    thread_spend(border_cost(CALL_TIME) +
+                 burst_add_calls(1 + readings / POLLING_READINGS));
     leave(call);
 }
 

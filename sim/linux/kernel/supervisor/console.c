@@ -81,7 +81,7 @@ state_line(Console *console, size_t size)
         .is_open = size == console->line.size, .of_server = console->of_server);
     border_hash_bytes(fifo_bytes(&console->line), size);
     point_line(fifo_bytes(&console->line), size);
-    border_now += LINE_TIME;
+    border_now += border_cost(LINE_TIME);
 }
 
 static void
