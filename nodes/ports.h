@@ -77,7 +77,9 @@ typedef struct PortsSocket {
     uint64_t read;                   /* bytes that the program has read */
     SimTime user_timeout, keep_idle; /* 0: off */
     SimTime keep_interval;
-    uint32_t keep_count, syn_retries;
+    uint16_t keep_count, syn_retries;
+    uint16_t no_delay;
+    int16_t quick_ack; /* TCP_QUICKACK has just been set (1) or cleared (-1) */
     uint32_t send_buffer, receive_buffer; /* 0: it grows with the traffic */
     /* As the options of tcp(7); 0: the default. */
     uint32_t unsent_low, window_clamp;

@@ -13,6 +13,7 @@
 #define SEEDBED_FLOW_H
 
 #include "sim/engine/tcp_private.h"
+#include "sim/util/delayed_ack.h"
 
 /* What the timer of an end waits for. */
 typedef enum FlowWait {
@@ -40,12 +41,18 @@ typedef struct Flow {
     uint64_t sent, acked, peer_window_end; /* sequence numbers */
     SimTime lost_at;      /* when a SYN-ACK or FIN was lost; 0: it wasn't */
     bool resends_at_heal; /* does not wait for the timer after this partition */
+    /* These two count bytes of data, as StreamEnd.released does. */
+    uint64_t admitted;  /* Nagle's algorithm holds back the bytes after these */
+    uint64_t small_end; /* the end of the latest segment that was not full */
 
     uint64_t received, window_end; /* sequence numbers */
     bool peer_ended;               /* its FIN has arrived */
     uint64_t undelivered;          /* bytes that wait to become inputs */
     uint64_t tuned_read;           /* socket.read at tuned_at */
     SimTime tuned_at;
+    DelayedAck ack;
+    SimTime echo;       /* for the next chunk that leaves */
+    SimTime data_stamp; /* of the latest data that has arrived */
 
     bool spoke_last;     /* the latest data were sent by this end */
     unsigned dropped_by; /* the number of a fault drop-idle, or 0 */

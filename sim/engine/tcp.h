@@ -49,7 +49,8 @@ typedef struct Chunk {
     SimTime handshake;    /* of its sender, as in Flow */
     uint16_t segment_max; /* of its sender, as in PortsSocket */
     bool continues;       /* more bytes of the same write follow */
-    SimTime stamp;        /* when it left; an ACK echoes that, or has 0 */
+    SimTime stamp;        /* when it left */
+    SimTime echo; /* the stamp of the chunk that it acknowledges, or 0 */
 } Chunk;
 
 void tcp_chunk_free(Chunk *chunk);

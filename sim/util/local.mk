@@ -4,6 +4,7 @@ libsim_a_SOURCES += %D%/backtrace.c %D%/backtrace.h
 libsim_a_SOURCES += %D%/build_id.c %D%/build_id.h
 libsim_a_SOURCES += %D%/command_words.c %D%/command_words.h
 libsim_a_SOURCES += %D%/ddmin.c %D%/ddmin.h
+libsim_a_SOURCES += %D%/delayed_ack.h
 libsim_a_SOURCES += %D%/delta_array.c %D%/delta_array.h
 libsim_a_SOURCES += %D%/git_ignore.c %D%/git_ignore.h
 libsim_a_SOURCES += %D%/growth.c %D%/growth.h

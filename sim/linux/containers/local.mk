@@ -5,6 +5,7 @@ libsim_a_SOURCES += %D%/exchange_origin.c %D%/exchange_origin.h
 libsim_a_SOURCES += %D%/tcp_cut.c
 libsim_a_SOURCES += %D%/tcp_flow.c %D%/tcp_flow.h
 libsim_a_SOURCES += %D%/tcp_idle.c
+libsim_a_SOURCES += %D%/tcp_nagle.c
 libsim_a_SOURCES += %D%/tcp_socket.c
 libsim_a_SOURCES += %D%/tcp_timer.c
 libsim_a_SOURCES += %D%/world_hosts.c

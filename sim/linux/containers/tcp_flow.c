@@ -15,8 +15,7 @@ static Chunk *next_segment(Cell *cell, StreamEnd *end, bool *cut);
 static void note_loss(Cell *cell, StreamEnd *end);
 static void after_cut(Cell *cell, StreamEnd *end);
 static bool transmit(Cell *cell, StreamEnd *end, Chunk *chunk);
-static void send_control(Cell *cell, StreamEnd *end, ChunkKind kind,
-                         SimTime echo);
+static void send_control(Cell *cell, StreamEnd *end, ChunkKind kind);
 static void on_ack(Cell *cell, StreamEnd *end, const Chunk *chunk);
 static void on_progress(Cell *cell, StreamEnd *end, uint64_t acked);
 
@@ -47,6 +46,7 @@ tcp_flow_push(Cell *cell, StreamEnd *end)
     if (flow->broken) {
         return;
     }
+    tcp_nagle_admit(end);
     while (flow->lost_at == 0 && !flow->broken &&
            (chunk = next_segment(cell, end, &cut)) != NULL) {
         size_t size = tcp_chunk_size(chunk);
@@ -55,7 +55,7 @@ tcp_flow_push(Cell *cell, StreamEnd *end)
         if (chunk->kind == CHUNK_SYN) {
             /* A SYN may be ignored, so tcp_flow_resend() makes new ones. */
             tcp_chunk_free(chunk);
-            send_control(cell, end, CHUNK_SYN, 0);
+            send_control(cell, end, CHUNK_SYN);
         } else if (!transmit(cell, end, chunk)) {
             g_queue_push_head_link(end->unsent, &chunk->unsent);
             flow->lost_at = cell->now;
@@ -120,14 +120,18 @@ allowed(const StreamEnd *end, const Chunk *first)
     const Flow *flow = end->flow;
     uint64_t in_flight = flow->sent - flow->acked;
     uint64_t room = flow->peer_window_end - flow->sent;
+    uint64_t admitted = flow->admitted - end->released;
     uint64_t size = MIN(tcp_chunk_size(first), chunk_max(end));
 
     g_assert(flow->sent <= flow->peer_window_end && size > 0);
     if (scoreboard_has_holes(&end->board)) {
-        return MIN(room, end->unsent_bytes);
+        return MIN(room, admitted);
     }
+    size = MIN(size, admitted);
+    /* The acknowledgement of less than a segment may be a delayed one. */
     if (in_flight > 0 &&
-        (room < size || (flow->wait == FLOW_ACK && flow->tries > 1) ||
+        ((room < size && in_flight >= tcp_flow_segment_size(end)) ||
+         (flow->wait == FLOW_ACK && flow->tries > 1) ||
          (end->board.state == SCOREBOARD_OPEN &&
           in_flight > flow->status.congestion_window))) {
         return 0;
@@ -230,10 +234,12 @@ transmit(Cell *cell, StreamEnd *end, Chunk *chunk)
     chunk->handshake = flow->handshake;
     chunk->acked = flow->received;
     chunk->window_end = flow->window_end;
-    if (chunk->kind != CHUNK_ACK) {
-        chunk->stamp = cell->now;
-    }
+    chunk->stamp = cell->now;
+    chunk->echo = flow->echo;
+    flow->echo = 0;
+    flow->ack.owed = false;
     if (chunk->kind == CHUNK_DATA) {
+        delayed_ack_answer(&flow->ack, cell->now);
         arrival = tcp_burst_release(cell, end, chunk);
     } else if (!tcp_transmit(cell, end->link, chunk, &arrival)) {
         note_loss(cell, end);
@@ -248,12 +254,11 @@ transmit(Cell *cell, StreamEnd *end, Chunk *chunk)
 }
 
 static void
-send_control(Cell *cell, StreamEnd *end, ChunkKind kind, SimTime echo)
+send_control(Cell *cell, StreamEnd *end, ChunkKind kind)
 {
     Chunk *chunk =
         tcp_chunk_new(cell, end, kind, link_channel(end->link), cell_seq(cell));
 
-    chunk->stamp = echo;
     if (kind == CHUNK_SYN) {
         chunk = g_realloc(chunk, sizeof(FlowSyn));
         ((FlowSyn *)chunk)->opening = end->flow->opening;
@@ -261,6 +266,12 @@ send_control(Cell *cell, StreamEnd *end, ChunkKind kind, SimTime echo)
     if (!transmit(cell, end, chunk)) {
         tcp_chunk_free(chunk);
     }
+}
+
+void
+tcp_flow_acknowledge(Cell *cell, StreamEnd *end)
+{
+    send_control(cell, end, CHUNK_ACK);
 }
 
 void
@@ -275,8 +286,7 @@ tcp_flow_resend(Cell *cell, StreamEnd *end)
     } else if (flow->lost_at != 0 && flow->sent == flow->acked) {
         flow->lost_at = 0;
     } else {
-        send_control(cell, end, flow->received > 0 ? CHUNK_PROBE : CHUNK_SYN,
-                     0);
+        send_control(cell, end, flow->received > 0 ? CHUNK_PROBE : CHUNK_SYN);
     }
     tcp_flow_push(cell, end);
 }
@@ -311,6 +321,25 @@ tcp_flow_reset(Cell *cell, LinkId link, uint64_t instance, SimTime after)
         tcp_emit_reset(cell, peer, after, far_link, instance, false);
     } else if (way_to(cell, peer) == PARTITION_HELD) {
         tcp_answer_reset(cell, peer, far_link, instance);
+    }
+}
+
+/* Chunks that have left together count as one large segment. */
+static void
+acknowledge_in_time(Cell *cell, StreamEnd *end, const Chunk *chunk)
+{
+    Flow *flow = end->flow;
+
+    flow->echo = chunk->stamp;
+    if (chunk->kind == CHUNK_DATA) {
+        delayed_ack_receive(&flow->ack, cell->now,
+                            tcp_chunk_size(chunk) <
+                                    tcp_flow_segment_size(end) &&
+                                chunk->stamp != flow->data_stamp);
+        flow->data_stamp = chunk->stamp;
+    }
+    if (chunk->kind != CHUNK_DATA || !flow->ack.owed) {
+        tcp_flow_acknowledge(cell, end);
     }
 }
 
@@ -357,7 +386,7 @@ receive(Cell *cell, const Chunk *chunk)
         if ((end->link & LINK_ACCEPTED) != 0) {
             tcp_flow_reset(cell, chunk->link, chunk->instance, 0);
         } else if (chunk->kind != CHUNK_ACK) {
-            send_control(cell, end, CHUNK_ACK, 0);
+            tcp_flow_acknowledge(cell, end);
         }
         return false;
     }
@@ -372,7 +401,7 @@ receive(Cell *cell, const Chunk *chunk)
     end->flow->undelivered += tcp_chunk_size(chunk);
     end->flow->spoke_last &= tcp_chunk_size(chunk) == 0;
     if (chunk->kind != CHUNK_ACK) {
-        send_control(cell, end, CHUNK_ACK, chunk->stamp);
+        acknowledge_in_time(cell, end, chunk);
     }
     end->flow->peer_ended |= chunk->kind == CHUNK_FIN;
     on_ack(cell, end, chunk);
@@ -393,9 +422,7 @@ static void
 on_ack(Cell *cell, StreamEnd *end, const Chunk *chunk)
 {
     Flow *flow = end->flow;
-    SimTime echo = chunk->kind == CHUNK_ACK       ? chunk->stamp
-                   : chunk->kind == CHUNK_SYN_ACK ? flow->tried_at
-                                                  : 0;
+    SimTime echo = chunk->kind == CHUNK_SYN_ACK ? flow->tried_at : chunk->echo;
 
     g_assert(chunk->acked <= flow->sent);
     flow->heard_at = cell->now;
@@ -481,6 +508,6 @@ tcp_flow_open_window(Cell *cell, StreamEnd *end)
     if (flow->acked > 0 && !flow->broken &&
         flow->window_end < flow->received + *buffer / 2 &&
         read + *buffer >= flow->window_end + MIN(*buffer / 4, PORTS_BURST)) {
-        send_control(cell, end, CHUNK_ACK, 0);
+        tcp_flow_acknowledge(cell, end);
     }
 }

@@ -5,12 +5,21 @@
 
 #include "sim/engine/flow.h"
 
+/* Returns the most bytes in a segment. */
+static inline uint32_t
+tcp_flow_segment_size(const StreamEnd *end)
+{
+    return end->segment_size ?: PORTS_MSS;
+}
+
 /* tcp_flow.c. Returns NULL for a stream between two step programs. */
 Flow *tcp_flow_new(const Cell *cell, LinkId link);
 /* Sends the chunks that the windows allow, and sets the timer. */
 void tcp_flow_push(Cell *cell, StreamEnd *end);
 /* Repeats the oldest chunk that has no acknowledgement, or sends a probe. */
 void tcp_flow_resend(Cell *cell, StreamEnd *end);
+/* Sends an acknowledgement now. */
+void tcp_flow_acknowledge(Cell *cell, StreamEnd *end);
 /* Call it when @size bytes become an input. */
 void tcp_flow_delivered(Cell *cell, StreamEnd *end, size_t size);
 /* Call it when Flow.socket.read has grown. */
@@ -18,6 +27,9 @@ void tcp_flow_open_window(Cell *cell, StreamEnd *end);
 /* Sends one reset, which arrives later than @after or is lost. */
 void tcp_flow_reset(Cell *cell, LinkId link, uint64_t instance, SimTime after);
 void tcp_flow_network_changed(Cell *cell, StreamEnd *end);
+
+/* tcp_nagle.c. Advances Flow.admitted. May join the last two unsent chunks. */
+void tcp_nagle_admit(StreamEnd *end);
 
 /* tcp_timer.c. Call tcp_timer_set() after each change of the flow. */
 void tcp_timer_set(Cell *cell, StreamEnd *end);

@@ -20,6 +20,23 @@ refuse_datagram(Cell *cell, LinkId link)
     }
 }
 
+/* Carries out TCP_QUICKACK and TCP_NODELAY. */
+static void
+end_delays(Cell *cell, StreamEnd *end)
+{
+    Flow *flow = end->flow;
+
+    if (flow->socket.quick_ack != 0) {
+        flow->ack.ping_pong = flow->socket.quick_ack < 0;
+    }
+    if (flow->socket.quick_ack > 0 && flow->ack.owed && !flow->broken) {
+        tcp_flow_acknowledge(cell, end);
+    }
+    if (flow->socket.no_delay && end->unsent_bytes > 0) {
+        tcp_flow_push(cell, end);
+    }
+}
+
 bool
 tcp_socket_effect(Cell *cell, const Effect *effect)
 {
@@ -36,6 +53,7 @@ tcp_socket_effect(Cell *cell, const Effect *effect)
     } else if ((end = tcp_find(cell, socket.link)) != NULL &&
                end->flow != NULL) {
         end->flow->socket = socket;
+        end_delays(cell, end);
         tcp_flow_open_window(cell, end);
         tcp_timer_set(cell, end);
         tcp_socket_report(cell, end);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* When an end of a flow tries again, and when it gives up. The rules are those
+/* When an end of a flow acknowledges late, tries again, or gives up. The rules are those
  * of RFC 6298 and tcp(7), with the defaults of Linux. */
 #include "sim/linux/containers/tcp_flow.h"
 
@@ -165,7 +165,8 @@ tcp_timer_set(Cell *cell, StreamEnd *end)
         tcp_timer_restart(cell, flow);
     }
     at = deadlines(cell, end);
-    due = MAX(MIN(at.next_try, at.give_up), cell->now + 1);
+    due = MIN(at.next_try, at.give_up);
+    due = MAX(flow->ack.owed ? MIN(due, flow->ack.until) : due, cell->now + 1);
     if (due < flow->queued_at) {
         flow->queued_at = due;
         cell_emit(cell, cell->id, EVENT_CLASS_TIMER, due, cell_seq(cell), 0,
@@ -183,6 +184,9 @@ tcp_timer_ring(Cell *cell, StreamEnd *end)
         return;
     }
     flow->queued_at = SIM_NEVER;
+    if (flow->ack.owed && !delayed_ack_waits(&flow->ack, cell->now)) {
+        tcp_flow_acknowledge(cell, end);
+    }
     if (at.give_up <= cell->now) {
         if (flow->wait == FLOW_IDLE ||
             (flow->wait == FLOW_CLOSED && flow->socket.fin_wait_s < 0 &&

@@ -60,3 +60,29 @@ expect 0 "$seedbed" run twice.yaml --out run --set network.stream.reset=3s \
     --set "clients.0.command=python3 -S -c 'import socket; \
 socket.create_connection((\"n1\", 80)).sendall(bytes(1 << 22))' 2>&1 | tail -1"
 grep -q TimeoutError run/output.txt || fail "a partial write hides its error: $(cat run/output.txt)"
+
+# The host of a script delays its acknowledgements, too. The script's own writes
+# never wait: it answers in two of them.
+cat >script.yaml <<'END'
+duration: 20 s
+network: {links: delay 1ms}
+nodes:
+  count: 1
+  script: |
+    listen(function(stream)
+      while stream:read("line") do stream:write("a") sleep("3 ms") stream:write("b") end
+    end, ":80")
+clients:
+  - start: 1 s
+    command: |
+      python3 -S -c 'import socket, time
+      stream = socket.create_connection(("10.0.0.1", 80))
+      for pieces in [b"x", b"\n"], [b"x\n"], [b"x\n"], [b"x", b"\n"]:
+          began = time.monotonic()
+          for piece in pieces: stream.send(piece)
+          stream.recv(2, socket.MSG_WAITALL)
+          print(round((time.monotonic() - began) * 1000), end=" ms, ")
+      print()'
+END
+expect 0 "$seedbed" run script.yaml --out run
+grep -q '| 7 ms, 5 ms, 5 ms, 47 ms,' run/output.txt || fail "wrong delays with a script: $(cat run/output.txt)"

@@ -517,6 +517,12 @@ network_configure(Sock *sock)
     }
 }
 
+void
+network_quick_ack(Sock *sock, bool quick)
+{
+    describe(sock, sock->link)->quick_ack = quick ? 1 : -1;
+}
+
 size_t
 network_send_buffer(const Sock *sock)
 {
@@ -589,8 +595,9 @@ describe(Sock *sock, LinkId link)
     out->keep_idle =
         options[SOCK_KEEP_ALIVE] ? options[SOCK_KEEP_IDLE] * SIM_S : 0;
     out->keep_interval = options[SOCK_KEEP_INTERVAL] * SIM_S;
-    out->keep_count = options[SOCK_KEEP_COUNT];
-    out->syn_retries = options[SOCK_SYN_RETRIES];
+    out->keep_count = (uint16_t)options[SOCK_KEEP_COUNT];
+    out->syn_retries = (uint16_t)options[SOCK_SYN_RETRIES];
+    out->no_delay = (uint16_t)options[SOCK_NO_DELAY];
     out->unsent_low = options[SOCK_UNSENT_LOW];
     out->window_clamp = options[SOCK_WINDOW_CLAMP];
     out->segment_max = (uint16_t)options[SOCK_SEGMENT_MAX];

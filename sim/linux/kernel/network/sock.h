@@ -14,6 +14,7 @@
 #include "sim/linux/kernel/network/host_table.h"
 #include "sim/linux/kernel/network/netlink.h"
 #include "sim/linux/kernel/network/network.h"
+#include "sim/util/delayed_ack.h"
 
 #define SOCK_PATH_SIZE  108
 #define SOCK_RIGHTS_MAX 253
@@ -107,6 +108,7 @@ typedef enum SockOption {
     SOCK_WINDOW_CLAMP,
     SOCK_FIN_WAIT,
     SOCK_THIN_LINEAR,
+    SOCK_NO_DELAY,
     SOCK_USER_TIMEOUT,
     SOCK_SEGMENT_MAX,
     SOCK_NO_GATEWAY,
@@ -122,7 +124,7 @@ typedef enum SockOption {
     SOCK_CHECKSUM,
     SOCK_CORK,
     SOCK_TCP_CORK,
-    SOCK_NO_DELAY,
+    SOCK_QUICK_ACK,
     SOCK_DEFER_ACCEPT,
     SOCK_URGENT_INLINE,
     SOCK_BIND_NO_PORT,
@@ -217,6 +219,7 @@ struct Sock {
     uint64_t mark; /* read_count when the urgent byte is the next one */
 
     Sock *peer;          /* the other end, if it is on this host */
+    DelayedAck ack;      /* for the bytes of `peer` */
     SockList senders;    /* the Unix sockets whose peer it is */
     LinkId link;         /* the stream to another host, or 0 */
     uint64_t sent_count; /* bytes that have gone to `link` */
@@ -224,7 +227,7 @@ struct Sock {
     PortsStatus status;  /* the latest of `link` */
     SimTime status_expires;
     Sock *deferred_by; /* the listener that hides it until bytes come */
-    /* Ends that wait or a cork, or connects again after a full backlog. */
+    /* Ends that wait, sends `corked`, or connects again after a full backlog. */
     ThreadAlarm retry;
     unsigned retries;
     SimTime retries_end;
@@ -403,8 +406,14 @@ void sock_tcp_info(const Sock *sock, struct tcp_info *info);
 
 /* sock_stream.c: the bytes of TCP */
 long sock_stream_send(Sock *sock, SockTransfer *transfer);
-/* Sends what TCP_CORK or MSG_MORE hold back. That may end the connection. */
+/* Sends all bytes that are held back. That may end the connection. */
 void sock_stream_uncork(Sock *sock);
+/* Like sock_stream_uncork(), but obeys TCP_CORK and Nagle's algorithm. */
+void sock_stream_resume(Sock *sock);
+/* The other end on this host has acknowledged all bytes of @sock. */
+void sock_stream_on_ack(Sock *sock);
+/* Carries out TCP_QUICKACK. */
+void sock_stream_quick_ack(Sock *sock, bool quick);
 /* With @urgent, the last byte is urgent. */
 void sock_stream_arrive(Sock *sock, const uint8_t *bytes, size_t size,
                         bool urgent);
@@ -490,6 +499,7 @@ void network_dismiss(const Sock *listener);
 void network_window(Sock *sock);
 /* Call it when the options of @sock have changed. */
 void network_configure(Sock *sock);
+void network_quick_ack(Sock *sock, bool quick);
 /* Returns how many bytes may wait for their acknowledgement. */
 size_t network_send_buffer(const Sock *sock);
 /* Waits until Sock.status is up to date, if @sock has a link. */

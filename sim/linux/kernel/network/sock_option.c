@@ -51,6 +51,7 @@ static Option options[] = {
     [SOCK_CORK] = {SOL_UDP, UDP_CORK, 0, 0, FLAG},
     [SOCK_TCP_CORK] = {SOL_TCP, TCP_CORK, 0, 0, FLAG},
     [SOCK_NO_DELAY] = {SOL_TCP, TCP_NODELAY, 0, 0, FLAG},
+    [SOCK_QUICK_ACK] = {SOL_TCP, TCP_QUICKACK, 1, 0, FLAG},
     [SOCK_DEFER_ACCEPT] = {SOL_TCP, TCP_DEFER_ACCEPT, 0, 0, INT32_MAX},
     [SOCK_URGENT_INLINE] = {SOL_SOCKET, SO_OOBINLINE, 0, 0, FLAG},
     [SOCK_BIND_NO_PORT] = {SOL_IP, IP_BIND_ADDRESS_NO_PORT, 0, 0, FLAG},
@@ -76,7 +77,7 @@ static Option options[] = {
     [SOCK_TELL_TARGET] =
         BOTH(IP_RECVORIGDSTADDR, IPV6_RECVORIGDSTADDR, 0, 0, FLAG),
     /* The rest is only stored. It is about something that does not exist here,
-     * such as queues of packets, delayed acknowledgements and the cookies of
+     * such as queues of packets and the cookies of
      * Fast Open, or sys_sockopt.c refuses to change it. */
     BOTH(IP_RECVOPTS, IPV6_RECVHOPOPTS, 0, 0, FLAG),
     BOTH(IP_RETOPTS, IPV6_RECVDSTOPTS, 0, 0, FLAG),
@@ -92,7 +93,6 @@ static Option options[] = {
     {SOL_SOCKET, SO_BUSY_POLL, 0, 0, INT32_MAX},
     {SOL_SOCKET, SO_INCOMING_CPU, -1, -1, INT32_MAX},
     {SOL_SOCKET, SO_MAX_PACING_RATE, -1, INT32_MIN, INT32_MAX},
-    {SOL_TCP, TCP_QUICKACK, 1, 0, FLAG},
     {SOL_TCP, TCP_FASTOPEN, 0, 0, INT32_MAX},
     {SOL_TCP, TCP_FASTOPEN_CONNECT, 0, 0, 1},
     {SOL_UDP, UDP_GRO, 0, 0, FLAG},
@@ -228,8 +228,12 @@ sock_option_set(Sock *sock, int index, int value)
                            index == SOCK_LOW_WATER ? POLLIN : POLLOUT);
     } else if (index == SOCK_CORK && value == 0) {
         sock_udp_uncork(sock);
-    } else if (index == (value != 0 ? SOCK_NO_DELAY : SOCK_TCP_CORK)) {
+    } else if (index == SOCK_NO_DELAY && value != 0) {
         sock_stream_uncork(sock);
+    } else if (index == SOCK_TCP_CORK && value == 0) {
+        sock_stream_resume(sock);
+    } else if (index == SOCK_QUICK_ACK) {
+        sock_stream_quick_ack(sock, value != 0);
     }
     return 0;
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Sends and receives the bytes of TCP. */
+/* Sends and receives the bytes of TCP. Nagle's algorithm is here only for
+ * connections within the host, because the engine has the other acknowledgements. */
 #include "sim/linux/kernel/network/tap.h"
 
 #define CORK_TIME (200 * SIM_MS)
@@ -50,13 +51,19 @@ push(Sock *sock, size_t rest, bool urgent)
     if (rest > 0) {
         fifo_push(&sock->corked, fifo_bytes(&held) + size, rest);
     }
-    tap_send(sock, fifo_bytes(&held), size);
     if (sock->link != 0) {
+        tap_connect(sock, false);
         network_send(sock, fifo_bytes(&held), size, urgent);
     } else if (sock->peer != NULL) {
         network_counters.segments_out++;
         interface_count(INTERFACE_LO, INTERFACE_SENT, size);
+        delayed_ack_answer(&sock->ack, border_now);
+        delayed_ack_receive(&sock->peer->ack, border_now,
+                            size < sock_stream_segment(sock));
         sock_stream_arrive(sock->peer, fifo_bytes(&held), size, urgent);
+        if (sock->peer != NULL) {
+            sock_stream_on_ack(sock->peer);
+        }
     } else {
         /* The other end is closed, and answers these bytes with a reset. */
         sock_on_reset(sock);
@@ -76,12 +83,63 @@ on_cork_time(ThreadAlarm *alarm)
     push(alarm->owner, 0, false);
 }
 
+static void
+on_ack_time(ThreadAlarm *alarm)
+{
+    sock_stream_resume(alarm->owner);
+}
+
+/* Sends the bytes that neither a cork nor Nagle's algorithm holds back. With a
+ * full segment the peer acknowledges at once, so no rest has to wait. */
+static void
+offer(Sock *sock, bool corks)
+{
+    size_t size = sock->corked.size;
+    bool waits = sock->peer != NULL && !sock->options[SOCK_NO_DELAY] &&
+                 delayed_ack_waits(&sock->peer->ack, border_now) &&
+                 size < sock_stream_segment(sock);
+
+    push(sock, waits ? size : corks ? size % PORTS_MSS : 0, false);
+    if (sock->corked.size > 0 && (waits || !sock->retry.set)) {
+        sock->retry.ring = waits ? on_ack_time : on_cork_time;
+        sock->retry.owner = sock;
+        thread_alarm(&sock->retry,
+                     waits ? sock->peer->ack.until : thread_after(CORK_TIME));
+    }
+}
+
+void
+sock_stream_resume(Sock *sock)
+{
+    offer(sock, sock->options[SOCK_TCP_CORK]);
+}
+
+void
+sock_stream_on_ack(Sock *sock)
+{
+    if (sock->retry.set && sock->retry.ring == on_ack_time) {
+        thread_alarm(&sock->retry, SIM_NEVER);
+        sock_stream_resume(sock);
+    }
+}
+
+void
+sock_stream_quick_ack(Sock *sock, bool quick)
+{
+    sock->ack.owed = delayed_ack_waits(&sock->ack, border_now) && !quick;
+    sock->ack.ping_pong = !quick;
+    if (sock->link != 0) {
+        network_quick_ack(sock, quick);
+    } else if (quick && sock->peer != NULL) {
+        sock_stream_on_ack(sock->peer);
+    }
+}
+
 long
 sock_stream_send(Sock *sock, SockTransfer *transfer)
 {
     size_t size = transfer->bytes->left, queued = sock_stream_queued(sock);
     size_t low = unsent_low(sock), unsent = waiting_bytes(sock);
-    bool urgent = (transfer->flags & MSG_OOB) != 0;
     bool corks = sock->options[SOCK_TCP_CORK] || (transfer->flags & MSG_MORE);
     long refusal;
 
@@ -99,10 +157,12 @@ sock_stream_send(Sock *sock, SockTransfer *transfer)
     /* Linux tests the limit only before each large segment. */
     size = MIN(MIN(size, capacity(sock) - queued), low - unsent + PORTS_BURST);
     fifo_push_user(&sock->corked, transfer->bytes, size);
-    push(sock, corks && !urgent ? sock->corked.size % PORTS_MSS : 0, urgent);
-    if (sock->corked.size > 0 && !sock->retry.set) {
-        sock->retry = (ThreadAlarm){.ring = on_cork_time, .owner = sock};
-        thread_alarm(&sock->retry, thread_after(CORK_TIME));
+    /* Bytes may leave later, when the thread that wrote them does not run. */
+    tap_send(sock, fifo_bytes(&sock->corked) + sock->corked.size - size, size);
+    if ((transfer->flags & MSG_OOB) != 0) {
+        push(sock, 0, true);
+    } else {
+        offer(sock, corks);
     }
     return (long)size;
 }

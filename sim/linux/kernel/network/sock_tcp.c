@@ -305,6 +305,7 @@ shutdown_tcp(Sock *sock, unsigned how)
             network_shutdown(sock);
         } else if (ends && sock->peer != NULL) {
             tap_end(sock, false);
+            sock->ack.owed = false;
             sock_on_end(sock->peer);
         }
         finish_if_both_ended(sock);
@@ -322,6 +323,7 @@ sock_on_end(Sock *sock)
     sock->peer_ended = true;
     sock->shut |= SOCK_SHUT_READ;
     finish_if_both_ended(sock);
+    sock_stream_on_ack(sock);
     sock_changed(sock);
 }
 
@@ -416,6 +418,7 @@ forget(Sock *sock)
     sock_inbox_clear(&sock->inbox);
     fifo_clear(&sock->corked);
     sock->read_count = 0;
+    sock->ack = (DelayedAck){0};
     sock->urgent = SOCK_URGENT_NONE;
     sock->state = SOCK_IDLE;
     sock->owes_outcome = sock->was_connected = sock->peer_ended = false;

@@ -239,9 +239,6 @@ tap_send(Sock *sock, const uint8_t *bytes, size_t size)
     TapReport report = {sock->tap_serves ? TAP_ANSWERS : TAP_WRITES, sock->tap,
                         .flags = TAP_TWO_WAYS | TAP_TWINS};
 
-    if (sock->link != 0) {
-        tap_connect(sock, false);
-    }
     if (sock->tap == 0 || peer == NULL) {
         return;
     }

@@ -48,6 +48,14 @@ def serve(stream):
     elif order == b"c":  # listens on another port for a while
         with socket.create_server(("", BRIEF_PORT)):
             sleep(4)
+    elif order in b"qks":  # answers each line; "k" acknowledges at once
+        if order == b"s":
+            configure(stream, SO_RCVBUF=4096)
+        while data := stream.recv(1 << 20):
+            if b"\n" in data:
+                stream.send(b"%d" % len(data))
+            elif order == b"k":
+                configure(stream, TCP_QUICKACK=1)
     elif order == b"u":  # leaves a byte unread
         stream.recv(1, socket.MSG_PEEK)
     if order.isupper():
@@ -296,6 +304,59 @@ def thin_stream():
     return "retransmits %d" % stream.getsockopt(socket.SOL_TCP, socket.TCP_INFO, 3)[2]
 
 
+def exchange(stream, *steps):
+    """Each step is bytes to write, or a function of the stream. The last ends a line."""
+    began = monotonic()
+    for step in steps:
+        step(stream) if callable(step) else stream.sendall(step)
+    stream.recv(99)
+    time = monotonic() - began
+    return "quick" if time < 0.03 else "delayed" if time < 0.07 else "slow"
+
+
+def exchanges(*steps, order=b"q", **options):
+    stream = connect(order, **options)
+    return " ".join(exchange(stream, *steps) for _ in range(3))
+
+
+def last_exchange(*steps, warm=0):
+    stream = connect(b"q")
+    exchange(stream, bytes(warm) + b"\n")
+    return exchange(stream, *steps)
+
+
+def option(**options):
+    return lambda stream: configure(stream, **options)
+
+
+def joined_writes():
+    """The server tells how many bytes came with the end of the line."""
+    stream = connect(b"q")
+    exchange(stream, b"\n")
+    for piece in b"a", b"b", b"c", b"d", b"\n":
+        stream.send(piece)
+        sleep(0.003)
+    return "bytes=" + stream.recv(9).decode()
+
+
+def late_acknowledgement():
+    stream = connect(b"q")
+    exchange(stream, b"\n")
+    stream.send(b"ab")
+    counts = []
+    for wait in 0.02, 0.05:
+        sleep(wait)
+        counts += struct.unpack("i", fcntl.ioctl(stream, termios.TIOCOUTQ, bytes(4)))
+    return "queued=%d then queued=%d" % tuple(counts)
+
+
+def narrow_window():
+    """The first exchange uses up the window of the handshake."""
+    stream = connect(b"s", TCP_NODELAY=1)
+    exchange(stream, bytes(200_000) + b"\n")
+    return exchange(stream, b"ab", bytes(10_000) + b"\n")
+
+
 CASES = {
     "connect-to-paused": lambda: connect_during("pause", 9),
     "send-to-paused": lambda: fill(connect(b"w", "pause", 9)),
@@ -343,6 +404,25 @@ CASES = {
     "close-during-handshake": lambda: half_handshake(BRIEF_PORT),
     "kill-during-handshake": lambda: half_handshake(PORT, "kill", 30),
     "queue-in-proc": queue_in_proc,
+    "one-write": lambda: exchanges(b"ab\n"),
+    "two-writes": lambda: exchanges(b"ab", b"\n"),
+    "many-writes": lambda: exchanges(*[b"ab"] * 100, b"\n"),
+    "joined-writes": joined_writes,
+    "two-writes-no-delay": lambda: exchanges(b"ab", b"\n", TCP_NODELAY=1),
+    "two-writes-quick-ack": lambda: exchanges(b"ab", b"\n", order=b"k"),
+    "small-tail": lambda: exchanges(bytes(3 * 1448) + b"\n"),
+    "large-then-small": lambda: exchanges(bytes(5000), b"\n"),
+    "small-then-large": lambda: exchanges(b"ab", bytes(5000) + b"\n"),
+    "segment-then-small": lambda: exchanges(bytes(1448), b"\n"),
+    "burst-then-small": lambda: last_exchange(bytes(16_500), b"\n", warm=100_000),
+    "narrow-window": narrow_window,
+    "late-acknowledgement": late_acknowledgement,
+    "late-no-delay": lambda: last_exchange(b"ab", b"\n", option(TCP_NODELAY=1)),
+    "shutdown-sends": lambda: last_exchange(b"ab", b"\n", lambda s: s.shutdown(socket.SHUT_WR)),
+    "urgent-sends": lambda: last_exchange(b"ab", b"\n", lambda s: s.send(b"u", socket.MSG_OOB)),
+    "answer-acknowledges": lambda: last_exchange(b"\n", b"\n", lambda s: s.recv(1)),
+    "cork-joins": lambda: last_exchange(option(TCP_CORK=1), b"ab", b"\n", option(TCP_CORK=0)),
+    "uncork-waits": lambda: last_exchange(b"ab", option(TCP_CORK=1), b"\n", option(TCP_CORK=0)),
 }
 
 if __name__ == "__main__":
