@@ -27,17 +27,21 @@ count_work(const Calibration *self, CalibrationLoad *load, GError **error)
     static RunResult result;
     g_autofree char *costs = calibration_text(&self->costs);
     g_autofree char *own = g_strconcat(self->path, "cpu=", costs, NULL);
-    g_autoptr(GStrvBuilder) all = g_strv_builder_new();
-    g_auto(GStrv) sets = NULL;
+    g_autoptr(GPtrArray) sets = g_ptr_array_new();
     RunOptions run = self->run;
     const CpuWork *work = &result.cpu_work[self->group];
     double operations;
     int status;
 
-    g_strv_builder_addv(all, (const char **)run.sets ?: (const char *[]){NULL});
-    g_strv_builder_addv(all, (const char **)load->sets);
-    g_strv_builder_add(all, own);
-    run.sets = sets = g_strv_builder_end(all);
+    for (char **set = run.sets; set != NULL && *set != NULL; set++) {
+        g_ptr_array_add(sets, *set);
+    }
+    for (char **set = load->sets; *set != NULL; set++) {
+        g_ptr_array_add(sets, *set);
+    }
+    g_ptr_array_add(sets, own);
+    g_ptr_array_add(sets, NULL);
+    run.sets = (char **)sets->pdata;
     run.no_folder = true;
     status = run_scenario(&run, &result, error);
     if (status == RUN_BAD_ARGUMENTS || status == RUN_INTERNAL) {

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "nodes/ports.h"
 #include "nodes/scripts/maelstrom_wire.h"
 #include "sim/engine/cell_cpu.h"
 #include "sim/engine/tcp.h"

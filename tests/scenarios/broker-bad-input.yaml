@@ -10,7 +10,7 @@ nodes:
   program: broker
   config: {connection_timeout: 1 s, durable: "yes", max_groups: 2}
 
-network: {links: delay 1ms 500us}
+network: {links: delay 1ms 500us, stream: {datagrams: false}}
 
 clients:
   # The broker's own checks cannot follow a script, so this one judges.

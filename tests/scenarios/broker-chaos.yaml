@@ -31,7 +31,7 @@ nodes:
 network:
   links: {choose: [&lan "delay 1ms 500us loss 0.5% duplicate 1% reorder 2%", *lan, *lan, *lan,
                    *lan, *lan, *lan, "delay 40ms 10ms loss 1%"]}
-  stream: {retry: "30 ms", reset: {choose: ["200 ms", "1 s"]}, read: {choose: [none, none, "2 KiB"]}}
+  stream: {datagrams: false, retry: "30 ms", reset: {choose: ["200 ms", "1 s"]}, read: {choose: [none, none, "2 KiB"]}}
 
 disk:
   sync: "0.5..8 ms"

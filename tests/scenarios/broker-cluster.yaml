@@ -33,7 +33,7 @@ nodes:
 
 network:
   links: "delay 1ms 500us loss 0.5% duplicate 1% reorder 2%"
-  stream: {retry: "30 ms", reset: "1 s"}
+  stream: {datagrams: false, retry: "30 ms", reset: "1 s"}
 
 disk:
   # Slow reads make a recovery so long that other faults interrupt it.

@@ -30,7 +30,7 @@ nodes:
 
 network:
   links: {choose: [&lan "delay 1ms 500us loss 0.5%", *lan, *lan, *lan, *lan, *lan, *lan, "delay 40ms 10ms loss 1%"]}
-  stream: {retry: "30 ms", reset: "1 s"}
+  stream: {datagrams: false, retry: "30 ms", reset: "1 s"}
 
 clients:
   - program: producer

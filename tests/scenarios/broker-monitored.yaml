@@ -10,7 +10,7 @@ nodes:
   program: broker
   config: {connection_timeout: 1 s, durable: "yes"}
 
-network: {links: delay 1ms 500us}
+network: {links: delay 1ms 500us, stream: {datagrams: false}}
 
 clients:
   - timeout: 5 s  # an acknowledgement waits for the disk, which a fault slows by seconds

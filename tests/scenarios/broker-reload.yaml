@@ -21,7 +21,7 @@ nodes:
 
 network:
   links: "delay 1ms 500us loss 0.5%"
-  stream: {retry: "30 ms", reset: "1 s"}
+  stream: {datagrams: false, retry: "30 ms", reset: "1 s"}
 
 disk:
   sync: "0.5..8 ms"

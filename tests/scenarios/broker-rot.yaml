@@ -19,6 +19,7 @@ nodes:
 
 network:
   links: "delay 1ms 500us"
+  stream: {datagrams: false}
 
 clients:
   - count: 2

@@ -13,6 +13,7 @@ nodes:
 
 network:
   links: "delay 2ms 1ms loss 0.5%"
+  stream: {datagrams: false}
 
 clients:
   - {count: 4, program: counter, think: "10 ms", timeout: "1 s", config: {lease: "150 ms"}}

@@ -20,6 +20,7 @@ nodes:
 
 network:
   links: "delay 2ms 1ms"
+  stream: {datagrams: false}
 
 clients:
   - {program: cluster-events, think: "2 s"}

@@ -17,7 +17,7 @@ nodes:
      founders: 3, approval: auto, role-n4-n5: {choose: [worker, voter]},
      join_after-n5: {choose: [0 s, 5 s, 12 s]}, snapshot_threshold: {choose: [30, 70, 8192]},
      snapshot_trailing: {choose: [0, 100]}, drift_margin: 1%}
-network: {links: {choose: [delay 1ms 500us, delay 2ms 1ms loss 0.5%, delay 40ms 10ms loss 1%]}}
+network: {links: {choose: [delay 1ms 500us, delay 2ms 1ms loss 0.5%, delay 40ms 10ms loss 1%]}, stream: {datagrams: false}}
 
 clients:
   - {program: kv, rate: 20/s, keys: 500, stop: 3..6 s}

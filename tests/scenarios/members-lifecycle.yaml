@@ -25,6 +25,7 @@ nodes:
 
 network:
   links: "delay 2ms 1ms"
+  stream: {datagrams: false}
 
 clients:
   - {program: cluster-events, count: 2, think: "200 ms"}

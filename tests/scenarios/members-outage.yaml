@@ -12,6 +12,7 @@ nodes:
 
 network:
   links: "delay 2ms 1ms loss 1%"
+  stream: {datagrams: false}
 
 clients:
   - {program: cluster-events, think: "1 s"}

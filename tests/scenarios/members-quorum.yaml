@@ -10,6 +10,7 @@ nodes:
 
 network:
   links: "delay 2ms 1ms"
+  stream: {datagrams: false}
 
 clients:
   - {program: cluster-operator, start: "3 s", think: "50 ms", config: {remove: "2"}}

@@ -38,7 +38,7 @@ network:
       - "delay 2ms 1ms loss 3% duplicate 3% corrupt 1% reorder 5% 25%"
       - "delay 15ms 10ms loss 0.5%"
   checksums: false
-  stream: {retry: "50 ms", reset: "2 s"}
+  stream: {datagrams: false, retry: "50 ms", reset: "2 s"}
 
 disk:
   # Slow reads make a recovery so long that other faults interrupt it.

@@ -20,7 +20,7 @@ nodes:
     reads: {choose: [log, index, lease]}
     sessions_max: {choose: [2, 1000]}
 
-network: {links: delay 2ms 1ms}
+network: {links: delay 2ms 1ms, stream: {datagrams: false}}
 disk: {sync: 0.5..5 ms}
 
 clients:

@@ -4,7 +4,7 @@
 title: Candidates after a slow leader
 duration: 20 s
 nodes: {count: 5, program: raft-kv, config: {batch_max_entries: 1, inflight_max: 2, pre_vote: off}}
-network: {links: delay 40ms 35ms}
+network: {links: delay 40ms 35ms, stream: {datagrams: false}}
 clients: [{count: 2, rate: 30/s, stop: 7 s, keys: 500, timeout: 300 ms, mix: {write: 1}}]
 faults: {timed: [{at: 7 s, kind: kill, nodes: [n3, n4, n5]}]}
 expect:

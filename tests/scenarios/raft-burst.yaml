@@ -10,7 +10,7 @@ nodes:
   # Without check_quorum, no leader gives way, and only refusals can end the overload.
   config: {batch_max_entries: {choose: [1, 2]}, inflight_max: 1, check_quorum: {choose: [on, on, off]}}
 
-network: {links: delay 5ms 1ms}
+network: {links: delay 5ms 1ms, stream: {datagrams: false}}
 disk: {sync: 5..10 ms}
 
 clients:

@@ -5,7 +5,7 @@ title: A leader with a busy CPU stays, and serves all clients
 duration: 7 s
 
 nodes: {count: {choose: [3, 5]}, program: raft-kv, service_time: 500 us}
-network: {links: delay 1ms 200us}
+network: {links: delay 1ms 200us, stream: {datagrams: false}}
 disk: {sync: 2 ms, sync_p99: 10 ms}
 
 clients:

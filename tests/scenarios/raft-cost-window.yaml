@@ -9,7 +9,7 @@ nodes:
   program: raft-kv
   config: {batch_max_entries: 1, snapshot_threshold: 0}
 
-network: {links: delay 2ms}
+network: {links: delay 2ms, stream: {datagrams: false}}
 
 clients: [{count: 4, think: 2 ms, start: 1 s, stop: 3 s, keys: 500, value_size: 1 KiB, mix: {write: 1}}]
 

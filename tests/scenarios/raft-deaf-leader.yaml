@@ -13,6 +13,7 @@ nodes:
 
 network:
   links: "delay 2ms 1ms"
+  stream: {datagrams: false}
 
 clients:
   - count: 3

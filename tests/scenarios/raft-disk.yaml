@@ -14,6 +14,7 @@ nodes:
 
 network:
   links: "delay 1ms 500us"
+  stream: {datagrams: false}
 
 disk:
   write: "20 us"

@@ -15,6 +15,7 @@ nodes:
 
 network:
   links: "delay 1ms 300us"
+  stream: {datagrams: false}
 
 disk:
   size: "160 KiB"

@@ -9,7 +9,7 @@ nodes:
   program: raft-kv
   config: {batch_max_entries: 1, inflight_max: 1, pre_vote: off, check_quorum: off}
 
-network: {links: delay 20ms 2ms}
+network: {links: delay 20ms 2ms, stream: {datagrams: false}}
 
 clients:
   - {count: 2, start: 1 s, stop: 15 s, rate: 30/s, keys: 2000, mix: {write: 1}, timeout: 500 ms}

@@ -19,7 +19,7 @@ nodes:
 
 network:
   links: "delay 1ms 500us"
-  stream: {retry: "20 ms", reset: "500 ms", read: {choose: ["none", "1000 B"]}}
+  stream: {datagrams: false, retry: "20 ms", reset: "500 ms", read: {choose: ["none", "1000 B"]}}
 
 disk:
   sync: "1..5 ms"

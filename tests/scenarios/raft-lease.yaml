@@ -17,6 +17,7 @@ nodes:
 
 network:
   links: "delay 1ms 500us"
+  stream: {datagrams: false}
 
 disk:
   sync: "200..500 us"

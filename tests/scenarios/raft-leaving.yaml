@@ -11,6 +11,7 @@ nodes:
 
 network:
   links: "delay 2ms 1ms"
+  stream: {datagrams: false}
 
 clients:
   - {think: "50 ms", timeout: "500 ms"}

@@ -16,7 +16,7 @@ nodes:
 
 network:
   links: "delay 2ms 1ms loss 0.5%"
-  stream: {retry: "100 ms", reset: "2 s"}
+  stream: {datagrams: false, retry: "100 ms", reset: "2 s"}
 
 clients:
   - {count: 3, rate: "20/s", keys: 6, timeout: "1 s"}

@@ -16,6 +16,7 @@ network:
     # A slow connection to one node, in both directions.
     - {from: n5, to: all, netem: "delay 40ms 10ms loss 3%"}
     - {from: all, to: n5, netem: "delay 40ms 10ms loss 3%"}
+  stream: {datagrams: false}
 
 clients:
   - count: 3

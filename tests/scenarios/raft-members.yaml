@@ -13,6 +13,7 @@ nodes:
 
 network:
   links: "delay 5ms 4ms loss 1%"
+  stream: {datagrams: false}
 
 clients:
   - {count: 4, rate: "40/s", keys: 40, timeout: "1 s"}

@@ -13,6 +13,7 @@ nodes:
 
 network:
   links: {choose: [delay 2ms rate 1mbit limit 10, delay 2ms rate 4mbit limit 20, delay 20ms rate 2mbit limit 20]}
+  stream: {datagrams: false}
 
 clients:
   - {think: 50..200 ms, keys: 500, mix: {write: 1}, timeout: 10 s}

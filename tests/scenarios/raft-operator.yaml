@@ -32,7 +32,7 @@ network:
       - "delay 1ms 500us"
       - "delay 4ms 4ms loss 3% duplicate 3%"
       - "delay 15ms 14ms loss 1%"
-  stream: {retry: "20 ms", reset: "300 ms", read: {choose: ["none", "20 KiB"]}}
+  stream: {datagrams: false, retry: "20 ms", reset: "300 ms", read: {choose: ["none", "20 KiB"]}}
 
 disk:
   sync: {choose: ["0.2..1 ms", "1..20 ms"]}

@@ -17,6 +17,7 @@ nodes:
 
 network:
   links: "delay 5ms 1ms"
+  stream: {datagrams: false}
 
 disk:
   sync: "10 ms"

@@ -16,6 +16,7 @@ network:
   rules:
     - {from: n1, to: n2, netem: "loss 5%"}
     - {from: n2, to: n1, netem: "loss 5%"}
+  stream: {datagrams: false}
 
 clients:
   - {count: 4, rate: "30/s", keys: 40, start: "1 s"}

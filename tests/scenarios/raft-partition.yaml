@@ -25,6 +25,7 @@ network:
   # In the words of tc-netem(8). A packet takes about 1 to 5 ms, and one in 500
   # is lost.
   links: "delay 3ms 2ms 25% loss 0.2%"
+  stream: {datagrams: false}
 
 disk:
   sync: "1..2 ms"         # the seed chooses a value from this range

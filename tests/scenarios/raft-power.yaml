@@ -13,6 +13,7 @@ nodes:
 
 network:
   links: "delay 1ms 500us loss 1%"
+  stream: {datagrams: false}
 
 disk:
   sync: "5..40 ms"

@@ -18,7 +18,7 @@ nodes:
 
 network:
   links: "delay 2ms 1ms 25% distribution pareto loss 1% duplicate 2% reorder 2% 25%"
-  stream: {retry: "100 ms", reset: "2 s"}
+  stream: {datagrams: false, retry: "100 ms", reset: "2 s"}
 
 disk:
   sync: "0.2..3 ms"

@@ -21,7 +21,7 @@ nodes:
 
 network:
   links: "delay 2ms 1ms 25% distribution pareto loss 0.5% duplicate 0.2% reorder 1% 25%"
-  stream: {retry: "100 ms", reset: "2 s"}
+  stream: {datagrams: false, retry: "100 ms", reset: "2 s"}
 
 disk:
   sync: "0.5..3 ms"

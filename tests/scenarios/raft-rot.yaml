@@ -19,6 +19,7 @@ nodes:
 
 network:
   links: "delay 2ms 1ms"
+  stream: {datagrams: false}
 
 disk:
   sync: "0.5..2 ms"

@@ -5,7 +5,7 @@ title: Raft keeps serving at many times its capacity
 duration: 9 s
 
 nodes: {count: 5, program: raft-kv, uplink: {choose: [50 Mbit, 1 Gbit], with: limit}}
-network: {links: delay 1ms 200us}
+network: {links: delay 1ms 200us, stream: {datagrams: false}}
 disk: {sync: 2 ms, sync_p99: 10 ms, rate: {choose: [1 Gbit, 12 Mbit], with: limit}}
 
 clients:

@@ -19,7 +19,7 @@ nodes:
 
 network:
   links: "delay 2ms 1ms 25% distribution pareto loss 2% duplicate 2%"
-  stream: {retry: "100 ms", reset: "1 s"}
+  stream: {datagrams: false, retry: "100 ms", reset: "1 s"}
 
 clients:
   - count: 5

@@ -20,6 +20,7 @@ nodes:
 network:
   links: {choose: ["delay 1ms 500us", "delay 5ms 5ms loss 2% duplicate 2%"]}
   stream:
+    datagrams: false
     retry: "20 ms"
     reset: {choose: ["100 ms", "2 s"]}
     read: {choose: ["none", "200 KiB"]}

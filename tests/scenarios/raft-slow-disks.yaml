@@ -5,7 +5,7 @@ title: Equally slow disks cause no election and no refusal
 duration: 12 s
 
 nodes: {count: {choose: [3, 5]}, program: raft-kv}
-network: {links: {choose: [delay 1ms 500us, delay 3ms 1ms loss 1%]}}
+network: {links: {choose: [delay 1ms 500us, delay 3ms 1ms loss 1%]}, stream: {datagrams: false}}
 
 clients:
   - {count: 4, start: 1 s, rate: {choose: [2/s, 20/s, 60/s]}, keys: 5000, timeout: 3 s, mix: {write: 1}, config: {retry: 2 s}}

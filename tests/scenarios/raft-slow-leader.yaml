@@ -5,7 +5,7 @@ title: A slow leader gives way
 duration: 30 s
 
 nodes: {count: {choose: [3, 5]}, program: raft-kv}
-network: {links: {choose: [delay 1ms 500us, delay 20ms 5ms]}}
+network: {links: {choose: [delay 1ms 500us, delay 20ms 5ms]}, stream: {datagrams: false}}
 
 clients:
   - {count: 2, rate: 20/s, keys: 500, value_size: 1 KiB, mix: {write: 1}}

@@ -6,7 +6,7 @@ duration: 30 s
 
 # With a fixed pending_max_wait, the next leader takes all waiting requests at once.
 nodes: {count: {choose: [3, 5]}, program: raft-kv, config: {pending_max_wait: {choose: [0 s, 1 s]}}}
-network: {links: delay 1ms 500us}
+network: {links: delay 1ms 500us, stream: {datagrams: false}}
 
 clients:
   - {count: 2, rate: 20/s, keys: 500, value_size: 1 KiB, mix: {write: 1}}

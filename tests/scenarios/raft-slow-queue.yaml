@@ -5,7 +5,7 @@ title: A slow leader with a long queue does not return
 duration: 25 s
 
 nodes: {count: 3, program: raft-kv, config: {pending_max_wait: {draw: 2..4 s}}}
-network: {links: {choose: [delay 1ms 500us, delay 20ms 5ms]}}
+network: {links: {choose: [delay 1ms 500us, delay 20ms 5ms]}, stream: {datagrams: false}}
 
 clients:
   - {count: 2, rate: 20/s, keys: 500, value_size: 1 KiB, mix: {write: 1}}

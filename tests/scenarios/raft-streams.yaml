@@ -20,7 +20,7 @@ nodes:
 
 network:
   links: "delay 2ms 1ms loss 0.5% rate 200mbit"
-  stream: {retry: "50 ms", reset: "2 s", buffer: "256 KiB"}
+  stream: {datagrams: false, retry: "50 ms", reset: "2 s", buffer: "256 KiB"}
 
 disk:
   rate: "200 MiB/s"

@@ -48,6 +48,7 @@ network:
       - "delay 40ms 35ms reorder 20% 25%"
   checksums: false  # damage reaches the nodes
   stream:
+    datagrams: false
     retry: "50..200 ms"
     reset: "1..5 s"
     read: {choose: ["none", "none", "100 B", "20 KiB"]}

@@ -20,7 +20,7 @@ nodes:
 
 network:
   links: "delay 1ms 500us loss 0.2%"
-  stream: {retry: "20 ms", reset: "500 ms", buffer: "64 KiB", read: {choose: ["none", "4 KiB"]}}
+  stream: {datagrams: false, retry: "20 ms", reset: "500 ms", buffer: "64 KiB", read: {choose: ["none", "4 KiB"]}}
 
 disk:
   sync: "4..6 ms"

@@ -12,7 +12,7 @@ nodes:
 
 network:
   links: "delay 2ms 1ms"
-  stream: {retry: "50 ms", reset: "500 ms"}
+  stream: {datagrams: false, retry: "50 ms", reset: "500 ms"}
 
 disk:
   sync: "1..10 ms"

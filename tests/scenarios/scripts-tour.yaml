@@ -21,6 +21,7 @@ nodes:
 
 network:
   links: "delay 2ms 1ms loss 1%"
+  stream: {datagrams: false}
 
 clients:
   - name: users

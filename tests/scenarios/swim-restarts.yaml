@@ -13,6 +13,7 @@ nodes:
 
 network:
   links: "delay 20ms 15ms loss 1%"
+  stream: {datagrams: false}
 
 faults:
   stop: "40 s"

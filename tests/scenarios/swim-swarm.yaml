@@ -46,6 +46,7 @@ network:
       - "delay 2ms 1ms loss 1% duplicate 5% corrupt 1% reorder 5% 25%"
       - "delay 120ms 110ms"
   checksums: false  # damage reaches the nodes
+  stream: {datagrams: false}
 
 faults:
   start: "2 s"

@@ -29,7 +29,7 @@ nodes:
 
 network:
   links: {choose: ["delay 1ms 500us", "delay 5ms 3ms loss 3% duplicate 3%"]}
-  stream: {retry: "50 ms", reset: "2 s"}
+  stream: {datagrams: false, retry: "50 ms", reset: "2 s"}
 
 disk:
   sync: "0.2..8 ms"

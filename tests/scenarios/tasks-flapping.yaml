@@ -9,7 +9,7 @@ nodes:
   program: cluster
   config: {founders: 3, approval: auto, role-n4: worker, member_heartbeat: 2 s, offline_after: 6 s,
            task_lease: 5 s, exchange_interval: 1 s, reconnect_interval: 3 s, retry_backoff: 50 ms}
-network: {links: delay 40ms 10ms}
+network: {links: delay 40ms 10ms, stream: {datagrams: false}}
 
 clients:
   - {program: cluster-tasks, start: 3 s, think: 1 s, config: {tasks: 6, duration: 10..200 ms, retries: 6, failing: 100%}}

@@ -18,7 +18,7 @@ nodes:
      founders: 3, approval: auto, role-n4: worker, role-n5: {choose: [worker, voter]}, cpus: 16,
      policy: {choose: [first-fit, first-fit, fcfs, easy]}, retry_backoff: {choose: [50 ms, 1 s], with: failures},
      snapshot_threshold: {choose: [70, 200, 8192]}, snapshot_trailing: {choose: [0, 100]}, drift_margin: 1%}
-network: {links: {choose: [delay 1ms 500us, delay 2ms 1ms loss 0.5%, delay 40ms 10ms loss 1%]}}
+network: {links: {choose: [delay 1ms 500us, delay 2ms 1ms loss 0.5%, delay 40ms 10ms loss 1%]}, stream: {datagrams: false}}
 
 clients:
   - program: cluster-tasks

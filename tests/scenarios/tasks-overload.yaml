@@ -5,7 +5,7 @@ title: An overloaded scheduler keeps completing tasks
 duration: 11 s
 
 nodes: {count: 3, program: cluster, config: {cpus: 1000, queue_max: 1000000, slots: {choose: [8, 100]}}}
-network: {links: delay 1ms 200us}
+network: {links: delay 1ms 200us, stream: {datagrams: false}}
 disk: {sync: 2 ms, rate: 1 Mbit}
 
 clients:

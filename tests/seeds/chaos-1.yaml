@@ -24,7 +24,7 @@ nodes:
 network:
   links: "delay 2ms 1ms 25% distribution pareto loss 0.5% duplicate 0.5% corrupt 0.1% reorder 2% 25%"
   checksums: false  # damage reaches the nodes
-  stream: {retry: "100 ms", reset: "2 s"}
+  stream: {datagrams: false, retry: "100 ms", reset: "2 s"}
 
 disk:
   sync: "0.5..3 ms"

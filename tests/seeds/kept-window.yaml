@@ -5,7 +5,7 @@ nodes:
   count: 3
   program: raft-kv
   config: {batch_max_entries: 1, inflight_max: 1, pre_vote: off, check_quorum: off}
-network: {links: delay 20ms 2ms}
+network: {links: delay 20ms 2ms, stream: {datagrams: false}}
 clients: [{count: 2, rate: 60/s, keys: 2000, mix: {write: 1}, timeout: 500 ms}]
 faults:
   timed:

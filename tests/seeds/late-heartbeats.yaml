@@ -2,7 +2,7 @@
 # a leader, so the next leader may take even living members for offline.
 duration: "12 s"
 nodes: {count: 3, program: cluster, config: {member_heartbeat: "200 ms", offline_after: "2 s"}}
-network: {links: "delay 1ms"}
+network: {links: "delay 1ms", stream: {datagrams: false}}
 faults:
   timed:
     - {at: "2 s", kind: link, nodes: leader, netem: "delay +3s reorder 100% duplicate 100%", for: "3 s"}

@@ -67,7 +67,7 @@ judge_lua() {
 
 judge_python() {
     sources -name '*.py' | xargs -r pyflakes3 2>&1
-    sources \( -path 'sim/linux/hooks/*.py' -o -path 'docs/*.py' -o -name pacing.py \) | xargs -r mypy --strict --no-error-summary \
+    sources \( -path 'sim/linux/hooks/*.py' -o -path 'docs/*.py' -o -name pacing.py -o -name rates.py \) | xargs -r mypy --strict --no-error-summary \
         --show-column-numbers --ignore-missing-imports --cache-dir /dev/null 2>&1
 }
 

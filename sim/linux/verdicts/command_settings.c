@@ -200,6 +200,13 @@ add_antithesis(GPtrArray *settings, const Scenario *scenario, NodeId id,
                             MAILBOX_SDK_STOP_FAULTS, TRUE);
 }
 
+/* A client, whose @nodes are NULL, must not be what limits a measured node. */
+static bool
+knows_cpu(const Scenario *scenario, const ScenarioGroup *nodes)
+{
+    return (nodes ?: scenario->groups)->cpu.call != SCENARIO_CPU_UNKNOWN;
+}
+
 GPtrArray *
 command_settings_new(const Scenario *scenario, NodeId id, const char *text,
                      const char *config, const char *image, unsigned state)
@@ -230,7 +237,7 @@ command_settings_new(const Scenario *scenario, NodeId id, const char *text,
     add_memory(settings, nodes != NULL ? nodes->memory_budget : 0,
                command->memory_limit);
     kernel_settings_cpus(settings, MAX(command->cpus, 1));
-    if (nodes != NULL && nodes->cpu.call != SCENARIO_CPU_UNKNOWN) {
+    if (knows_cpu(scenario, nodes)) {
         kernel_settings_cpu_known(settings);
     }
     if (command->maelstrom != NULL) {

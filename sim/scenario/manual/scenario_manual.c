@@ -302,9 +302,12 @@ append_netem(GString *out)
          "headers."},
         {"rate with jitter", "Packets may overtake each other."},
         {"reorder without delay, distribution without jitter",
-         "They have no effect. tc refuses them."}};
+         "They have no effect. tc refuses them."},
+        {"slot, ecn, seed, the overheads of rate", "Seedbed refuses them."}};
 
     g_string_append(out, ".SH DIFFERENCES FROM tc\\-netem\n"
+                         "As in tc, a time without a unit is in microseconds, "
+                         "and a percentage needs no sign. "
                          "The words of network.links do what they do in Linux, "
                          "except for these:\n");
     for (unsigned i = 0; i < G_N_ELEMENTS(words); i++) {

@@ -11,7 +11,7 @@ nodes:
   program: platform
   config: {snapshot_trailing: 5}
 
-network: {links: delay 1ms 500us}
+network: {links: delay 1ms 500us, stream: {datagrams: false}}
 disk: {sync: 200 us}
 
 clients:

@@ -38,7 +38,7 @@ network:
       - delay 5ms 4ms 25% distribution pareto loss 1%
       - delay 2ms 1ms loss gemodel 1% 20% duplicate 1% corrupt 0.2% reorder 5% 25%
       - delay 20ms 10ms distribution normal loss 0.5%
-  stream: {retry: 50..200 ms, reset: 1..5 s}
+  stream: {datagrams: false, retry: 50..200 ms, reset: 1..5 s}
 
 disk:
   sync: 0.2..8 ms

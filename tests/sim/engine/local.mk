@@ -16,7 +16,7 @@ SLOW_TESTS += %D%/test_client_faults.sh
 SLOW_TESTS += %D%/test_guided.sh
 SLOW_TESTS += %D%/test_large.sh
 SLOW_TESTS += %D%/test_orders.sh
-SLOW_TESTS += %D%/test_capacity.sh
+SLOW_TESTS += %D%/test_capacity.sh %D%/test_cpu.sh
 SLOW_TESTS += %D%/test_upgrade_fault.sh
 
 TEST_MODULES += %D%/orderer.so

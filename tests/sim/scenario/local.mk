@@ -11,7 +11,7 @@ SHELL_TESTS += %D%/test_secrets.sh
 SHELL_TESTS += %D%/test_declared_secrets.sh
 SHELL_TESTS += %D%/test_upkeep.sh
 SHELL_TESTS += %D%/test_key_effects.sh
-SLOW_TESTS += %D%/test_places.sh
+SLOW_TESTS += %D%/test_places.sh %D%/test_true_defaults.sh
 
 EXTRA_DIST += %D%/scenario_mistakes.h
 TEST_MODULES += %D%/turns.so
