@@ -47,7 +47,7 @@ count_work(const Calibration *self, CalibrationLoad *load, GError **error)
     if (status == RUN_BAD_ARGUMENTS || status == RUN_INTERNAL) {
         return false;
     }
-    operations = (double)(self->operations
+    operations = (double)(self->operations ?: result.loaded
                               ?: run_metric(&result, METRIC(operations_ok)));
     if (status != RUN_PASS || operations == 0 || work->inputs == 0) {
         g_set_error(

@@ -20,7 +20,7 @@ typedef struct Load {
 } Load;
 
 static const Load loads[] = {
-    {32, 1, 100, 1500}, {32, 1, 8192, 200}, {4, 16, 100, 1500}};
+    {32, 1, 100, 600}, {32, 1, 8192, 150}, {4, 16, 100, 500}};
 
 static const char script[] =
     "local value, tasks = ('x'):rep(config.size), {}\n"

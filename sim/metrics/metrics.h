@@ -58,8 +58,10 @@ void metrics_observe(Metrics *metrics, const Record *record);
 /* Sets the totals that only the engine knows (engine_disk_most()). Call this
  * before metrics_close(). */
 void metrics_disk(Metrics *metrics, uint64_t max_bytes, unsigned max_files);
-/* Finds the busiest resource of @world, after the last record. */
-void metrics_find_busiest(Metrics *metrics, const struct CellWorld *world);
+/* Finds the busiest resource of @world, after the last record. load{} has had
+ * @served operations, which only the caller counts. */
+void metrics_find_busiest(Metrics *metrics, const struct CellWorld *world,
+                          uint64_t served);
 /* Completes the files when the run has ended at @end. Call it once. On an
  * error, returns false and sets @error. */
 bool metrics_close(Metrics *metrics, SimTime end, GError **error);

@@ -100,6 +100,7 @@ struct Metrics {
     uint64_t disk_max_bytes, disk_max_files;
     /* When clients first sent a message, and last sent or got one; or 0. */
     SimTime clients_from, clients_to;
+    uint64_t load_rate;        /* of load{} in that time: operations a second */
     WaitTrend requests, waits; /* messages of clients; answered operations */
     SimTime client_step;       /* when a client last did anything */
     Busiest busiest;

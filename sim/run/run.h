@@ -334,8 +334,9 @@ typedef struct RunResult {
     Evidence evidence; /* the lacks that count for RunOptions.evidence */
     /* For each group: of the node with the most CPU time; see cell_cpu.h. */
     CpuWork cpu_work[SCENARIO_GROUPS_MAX];
-    bool served;   /* a client was served; see run_clients.c */
-    bool unproven; /* `unknown` tells the first of them */
+    uint64_t loaded; /* operations of load{} that succeeded */
+    bool served;     /* a client was served; see run_clients.c */
+    bool unproven;   /* `unknown` tells the first of them */
     /* Hashes of scenario.yaml, plan.yaml and the files of node program and
      * companion. 0: there is none. */
     uint64_t scenario_hash, plan_hash, program_hash, companion_hash;

@@ -28,6 +28,7 @@ struct RunClients {
     const Scenario *scenario;
     const LinearModel *model;
     SimTime last_work;
+    uint64_t loaded; /* operations of load{} that succeeded */
     Group groups[];
 };
 
@@ -131,15 +132,23 @@ run_clients_observe(RunClients *clients, const Record *record)
     }
     /* The operations of load{} are in no history. */
     for (unsigned at = 0;
-         !own->served &&
          (probe = record_next_probe(record, PROBE_BIT(SCRIPT), &at)) != NULL;) {
+        bool ok = probe->probe.values[1] == SCRIPT_OPERATION_TIME &&
+                  probe->probe.values[3] == CLIENT_OK;
+
+        clients->loaded += ok;
+        own->served |= ok;
         own->asked += probe->probe.values[1] == SCRIPT_OPERATION_BEGUN;
-        own->served |= probe->probe.values[1] == SCRIPT_OPERATION_TIME &&
-                       probe->probe.values[3] == CLIENT_OK;
-        if (probe->probe.values[1] == PROBE_SCRIPT_ANSWER) {
+        if (!own->served && probe->probe.values[1] == PROBE_SCRIPT_ANSWER) {
             note_answer(own, probe);
         }
     }
+}
+
+uint64_t
+run_clients_loaded(const RunClients *clients)
+{
+    return clients->loaded;
 }
 
 bool

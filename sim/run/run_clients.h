@@ -19,6 +19,8 @@ RunClients *run_clients_new(const Scenario *scenario);
 void run_clients_observe(RunClients *clients, const Record *record);
 /* Returns when a client last used the network, or 0 if none has. */
 SimTime run_clients_last_work(const RunClients *clients);
+/* Returns how many operations of load{} have succeeded. */
+uint64_t run_clients_loaded(const RunClients *clients);
 /* Returns true if a client with a Linux program has begun an operation. */
 bool run_clients_print_history(const RunClients *clients);
 /* Tells checks_lack() of each group that was never served. */

@@ -223,7 +223,9 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
 
         engine_disk_most(observer->engine, &bytes, &files);
         metrics_disk(observer->metrics, bytes, files);
-        metrics_find_busiest(observer->metrics, engine_cells(observer->engine));
+        result->loaded = run_clients_loaded(observer->clients);
+        metrics_find_busiest(observer->metrics, engine_cells(observer->engine),
+                             result->loaded);
         good = metrics_close(observer->metrics, observer->now, error);
         metrics_each(observer->metrics, add_metric, &totals);
         checks_totals(observer->checks, false, set_metric, &totals);

@@ -13,56 +13,68 @@ nodes:
   count: 1
   script: |
     listen(function(stream)
-      for bytes in stream.read, stream do
+      for bytes in function() return stream:read() end do
         stream:write(("."):rep(#bytes // (4 + string.unpack(">I4", bytes))))
       end
     end)
 clients:
   - count: 32
-    config: {size: 96, depth: 1}
+    config: {size: 96, depth: 1, time: 1 s}
     script: |
       local stream = connect(1)
       local batch = string.pack(">s4", ("x"):rep(config.size)):rep(config.depth)
-      load{count = 100, users = 1, mix = {batch = function()
+      load{duration = config.time, mix = {batch = function()
         stream:write(batch)
         assert(#stream:read() == config.depth)
       end}}
 END
 
-# serves LEAST MOST COSTS OPTION...: so many batches a second.
+# serves LEAST MOST COSTS OPTION...: so many batches in the time of the load.
 serves() {
-    criteria="expect.criteria=[throughput >= $1/s, throughput <= $2/s]" costs=$3
+    criteria="expect.criteria=[load_batch_ok >= $1, load_batch_ok <= $2]" costs=$3
     shift 3
     expect 0 "$seedbed" run s.yaml --no-out --set "$criteria" --set "nodes.cpu={$costs}" "$@"
-    says 'ok throughput'
+    says 'ok load_batch_ok'
 }
 
-serves 970 1010 'input: 1 ms, call: 0'
-serves 240 255 'input: 1 ms, call: 0' --set clients.0.config.depth=4
-serves 970 1010 'byte: 9900.5 ns, call: 0' # 100 bytes come, and one leaves
+# Up to 64 more are under way at the end.
+serves 1000 1064 'input: 1 ms, call: 0'
+serves 250 290 'input: 1 ms, call: 0' --set clients.0.config.depth=4
+serves 1000 1064 'byte: 9900.5 ns, call: 0' # 100 bytes come, and one leaves
+serves 480 564 'input: 1 ms, call: 0' --set nodes.service_time=1ms
 # Alone, a request waits, reads and writes. With others, it shares the wait.
-serves 320 335 'call: 1 ms' --set clients.0.count=1
-serves 470 500 'call: 1 ms'
-# On long links, inputs come early by a little. That must not raise the rate.
-serves 47000 50500 'input: 20 us, call: 0' --set clients.0.count=200 --set 'network.links=delay 1ms' \
-    --set clients.0.config.depth=1
+serves 330 335 'call: 1 ms' --set clients.0.count=1
+serves 480 540 'call: 1 ms'
 # A single request pays for the way and for the CPU.
-serves 325 335 'input: 1 ms, call: 0' --set clients.0.count=1 --set 'network.links=delay 1ms'
-serves 490 505 'input: 1 ms, call: 0' --set nodes.service_time=1ms
+serves 330 337 'input: 1 ms, call: 0' --set clients.0.count=1 --set 'network.links=delay 1ms'
+# On long links, inputs come early by a little. That must not raise the rate.
+serves 9800 10400 'input: 20 us, call: 0' --set clients.0.count=200 \
+    --set 'network.links=delay 1ms' --set clients.0.config.time=200ms
 
 # A free CPU proves no high rate.
-fast='expect.criteria=[throughput >= 5000/s]'
-expect 2 "$seedbed" run s.yaml --no-out --set "$fast"
-says 'unknown cost could be the limit; measure it with .seedbed calibrate'
-expect 0 "$seedbed" run s.yaml --no-out --set 'expect.criteria=[throughput >= 500/s]'
-expect 0 "$seedbed" run s.yaml --no-out --set "$fast" --set nodes.service_time=10us
+cat >free.yaml <<'END'
+duration: 1 s
+nodes: {count: 1, command: exec redis-server --protected-mode no, log: {ready: Ready to accept}}
+end_when: [clients]
+clients:
+  - after_ready: true
+    script: local redis = require("resp").client("n1:6379") for _ = 1, 500 do redis:put("a", 1) end
+expect: {criteria: [throughput >= 5000/s]}
+END
+if command -v redis-server >/dev/null; then
+    expect 2 "$seedbed" run free.yaml --no-out
+    says 'a CPU of unknown cost'
+    expect 0 "$seedbed" run free.yaml --no-out --set 'expect.criteria=[throughput >= 500/s]'
+    expect 0 "$seedbed" run free.yaml --no-out --set nodes.cpu.input=10us
+    expect 0 "$seedbed" run free.yaml --no-out --set nodes.service_time=10us
+fi
 cat >ask.yaml <<'END'
 duration: 100 ms
 nodes: {count: 1, script: "while true do local _, from = receive(); send(from, '') end"}
 clients:
   - config: {rate: 100/s}
     script: load{rate = config.rate, duration = "50 ms", mix = {ping = function() send(1, ""); receive() end}}
-question: {vary: {clients.0.config.rate: [500/s, 4000/s]}, want: highest, limits: [availability >= 90%], seeds: 4}
+question: {vary: {clients.0.config.rate: [500/s, 4000/s]}, want: highest, limits: [availability >= 90%], seeds: 8, share: 50%}
 END
 expect 2 "$seedbed" ask ask.yaml --no-out
 tr '\n' ' ' <stdout | grep -q 'no answer, because with 4,*000/s a CPU of unknown cost' || fail "$(cat stdout)"
@@ -79,11 +91,13 @@ END
 expect 0 "$seedbed" run kv.yaml --no-out
 expect 1 "$seedbed" run kv.yaml --no-out --set 'nodes.cpu={input: 0, byte: 0, call: 0}'
 
+sed -i 's/time: 1 s/time: 300 ms/' s.yaml
 # With the costs that it prints, the server takes the times that it was given.
 expect 0 "$seedbed" calibrate s.yaml --cpu 100B=100us --cpu 8KiB=200us
 costs=$(sed -n 's/^cpu: {\(.*\)}$/\1/p' stdout)
-serves 9500 10500 "$costs" --set clients.0.config.size=100
-serves 4750 5250 "$costs" --set clients.0.config.size=8192
+serves 2900 3100 "$costs" --set clients.0.config.size=100
+serves 1450 1600 "$costs" --set clients.0.config.size=8192
+sed -i 's/time: 300 ms/time: 5 ms/' s.yaml
 # A server may be faster than the usual calls.
 expect 0 "$seedbed" calibrate s.yaml --cpu 100B=2us --cpu 8KiB=3us
 says 'input: 0 ns'

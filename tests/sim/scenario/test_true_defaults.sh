@@ -8,10 +8,12 @@ cd "$folder"
 
 cat >clocks.yaml <<'END'
 duration: 1 s
-nodes: {count: 3, script: "print('clock=' .. wall())"}
+nodes: {count: 3, script: print(me.id)}
 END
-expect 0 "$seedbed" run clocks.yaml --out clocks
-[ "$(grep -o 'clock=.*' clocks/output.txt | sort -u | wc -l)" = 3 ] || fail "$(cat clocks/output.txt)"
+if [ -x "$build/seedbed-linux" ]; then
+    expect 0 "$seedbed" run clocks.yaml --out clocks --set 'nodes.command=date +clock=%N; sleep 9'
+    [ "$(grep -o 'clock=.*' clocks/output.txt | sort -u | wc -l)" = 3 ] || fail "$(cat clocks/output.txt)"
+fi
 
 cat >swim.yaml <<'END'
 duration: 30 s
