@@ -499,6 +499,7 @@ void network_dismiss(const Sock *listener);
 void network_window(Sock *sock);
 /* Call it when the options of @sock have changed. */
 void network_configure(Sock *sock);
+/* Tells the engine of TCP_QUICKACK. @sock must have a link. */
 void network_quick_ack(Sock *sock, bool quick);
 /* Returns how many bytes may wait for their acknowledgement. */
 size_t network_send_buffer(const Sock *sock);

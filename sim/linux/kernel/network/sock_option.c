@@ -77,8 +77,8 @@ static Option options[] = {
     [SOCK_TELL_TARGET] =
         BOTH(IP_RECVORIGDSTADDR, IPV6_RECVORIGDSTADDR, 0, 0, FLAG),
     /* The rest is only stored. It is about something that does not exist here,
-     * such as queues of packets and the cookies of
-     * Fast Open, or sys_sockopt.c refuses to change it. */
+     * such as queues of packets and the cookies of Fast Open, or sys_sockopt.c
+     * refuses to change it. */
     BOTH(IP_RECVOPTS, IPV6_RECVHOPOPTS, 0, 0, FLAG),
     BOTH(IP_RETOPTS, IPV6_RECVDSTOPTS, 0, 0, FLAG),
     {SOL_IPV6, IPV6_RECVRTHDR, 0, 0, FLAG},

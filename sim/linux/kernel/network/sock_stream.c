@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Sends and receives the bytes of TCP. Nagle's algorithm is here only for
- * connections within the host, because the engine has the other acknowledgements. */
+ * connections within the host. Between hosts, the engine applies it. */
 #include "sim/linux/kernel/network/tap.h"
 
 #define CORK_TIME (200 * SIM_MS)

@@ -14,7 +14,8 @@ bool tap_input(const Input *input);
 /* Lets the current thread wait while its process is frozen. */
 void tap_depart(void);
 
-/* Call these when a TCP socket does so. */
+/* Call these when a TCP socket does so. tap_send() is for the program's write.
+ * When bytes leave for another host, call tap_connect() again. */
 void tap_listen(Sock *sock);
 void tap_connect(Sock *sock, bool within);
 void tap_send(Sock *sock, const uint8_t *bytes, size_t size);
