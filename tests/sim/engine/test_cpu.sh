@@ -74,7 +74,7 @@ nodes: {count: 1, script: "while true do local _, from = receive(); send(from, '
 clients:
   - config: {rate: 100/s}
     script: load{rate = config.rate, duration = "50 ms", mix = {ping = function() send(1, ""); receive() end}}
-question: {vary: {clients.0.config.rate: [500/s, 4000/s]}, want: highest, limits: [availability >= 90%], seeds: 8, share: 50%}
+question: {vary: {clients.0.config.rate: [500/s, 4000/s]}, want: highest, limits: [load_ping_p99_ns <= 10 ms], seeds: 8, share: 50%}
 END
 expect 2 "$seedbed" ask ask.yaml --no-out
 tr '\n' ' ' <stdout | grep -q 'no answer, because with 4,*000/s a CPU of unknown cost' || fail "$(cat stdout)"
