@@ -19,8 +19,6 @@
 /* Requests share a SEND until it fills a packet. A simulated SEND arrives in
  * one piece, so the first would otherwise wait for the last. */
 #define SEND_BYTES 1400u
-/* The first requests of a connection; about TCP's first window. */
-#define FIRST_BYTES 16384u
 
 static void send_parts(ClientLoop *loop, Effects *fx);
 static void on_link(ClientLoop *loop, const Input *input, Effects *fx);
@@ -42,32 +40,8 @@ static void leave(ClientLoop *loop, NodeId next, Effects *fx);
 static void set_timer(ClientLoop *loop, Effects *fx);
 static void rest(ClientLoop *loop, unsigned number, SimTime until);
 static uint64_t process_name(const ClientLoop *loop, unsigned number);
+static SimTime opens_by(const ClientLoop *loop);
 static LinkId link_of(const ClientLoop *loop);
-
-/* Old waits fade with time, not with answers. Otherwise quick refusals would
- * make the loop leave a slow node, and repeat all requests at the next. */
-static void
-note_wait(ClientLoop *loop, SimTime waited)
-{
-    SimTime age = MIN(loop->now - loop->slowest_at, loop->timeout);
-
-    if (loop->lane.number > 0) {
-        loop->slowest -=
-            (SimTime)((unsigned __int128)loop->slowest * age / loop->timeout);
-        loop->slowest = MAX(loop->slowest, waited);
-        loop->slowest_at = loop->now;
-    }
-}
-
-/* To leave a busy node and come back would only double its work. */
-static void
-reset_patience(ClientLoop *loop)
-{
-    SimTime least =
-        loop->now < loop->busy_until ? 4 * loop->retry : loop->retry;
-
-    loop->patience = MIN(MAX(least, 2 * loop->slowest), loop->timeout / 2);
-}
 
 void
 client_loop_step(ClientLoop *loop, const Input *input, Effects *fx)
@@ -90,14 +64,20 @@ client_loop_step(ClientLoop *loop, const Input *input, Effects *fx)
         on_link(loop, input, fx);
     } else if (input->kind == INPUT_MESSAGE && loop->connected &&
                input->message.link == link_of(loop)) {
+        loop->asked_at = SIM_NEVER;
         loop->protocol->answer(loop->client, input->message.bytes, fx);
     } else if (input->kind == INPUT_TIMER &&
                input->timer.id == loop->lane.timer) {
         loop->wake_at = SIM_NEVER;
     }
     if (do_what_is_due(loop, fx)) {
-        note_wait(loop, loop->patience);
-        loop->patience = MIN(2 * loop->patience, loop->timeout / 2);
+        /* A stream loses nothing, so a node that serves other calls is slow.
+         * Lanes have calls that take long. */
+        bool serves = !loop->protocol->datagrams &&
+                      loop->now < loop->served_at + loop->pace.patience / 2;
+
+        client_pace_silent(&loop->pace, loop->now,
+                           serves || loop->lane.number > 0);
         loop->broken = true;
     }
     if (loop->broken) {
@@ -124,6 +104,8 @@ on_link(ClientLoop *loop, const Input *input, Effects *fx)
     if (input->link.state == LINK_UP) {
         loop->opening = false;
         loop->connected = true;
+        client_pace_connected(&loop->pace, loop->now,
+                              loop->now - loop->opened_at);
         if (loop->protocol->opened != NULL) {
             loop->protocol->opened(loop->client);
         }
@@ -138,12 +120,11 @@ on_link(ClientLoop *loop, const Input *input, Effects *fx)
  * An operation may have waited for a connection, and end before the node had
  * time to answer. Then the node is not to blame. If it were left, the answers
  * to all other requests would be lost, and the next node would be left for the
- * same reason. */
+ * same reason. But several such operations in a row add up. */
 static bool
 do_what_is_due(ClientLoop *loop, Effects *fx)
 {
-    bool silent =
-        loop->opening && loop->now >= loop->opened_at + loop->patience;
+    bool silent = loop->opening && loop->now >= opens_by(loop);
 
     while (loop->processes->len > 0 && process_in(loop, 0)->wake <= loop->now) {
         unsigned number = g_array_index(loop->order, unsigned, 0);
@@ -153,7 +134,7 @@ do_what_is_due(ClientLoop *loop, Effects *fx)
             MAX(process->sent_at, process->sent_at >= loop->served_sent_at
                                       ? loop->served_at
                                       : 0) +
-            loop->patience;
+            loop->pace.patience;
         bool sent = process->state == PROCESS_SENT;
         bool late = sent && loop->now >= patient_until;
 
@@ -165,7 +146,9 @@ do_what_is_due(ClientLoop *loop, Effects *fx)
                      late ? process->deadline
                           : MIN(process->deadline, patient_until));
         } else {
-            silent |= loop->insists;
+            silent |= loop->insists ||
+                      (sent && loop->now - MIN(loop->asked_at, loop->now) >=
+                                   loop->pace.patience);
             /* If no node has got the request, it has certainly had no
              * effect. */
             finish(loop, number,
@@ -259,6 +242,13 @@ client_loop_begin(ClientLoop *loop, ClientCall *call, uint64_t name,
     }
 }
 
+/* A call that waits at a node has to follow the leader with any policy. */
+static bool
+repeats(const ClientLoop *loop)
+{
+    return loop->pace.policy != RETRY_NONE || loop->lane.waits;
+}
+
 void
 client_loop_send(ClientLoop *loop, const ClientCall *call)
 {
@@ -266,7 +256,7 @@ client_loop_send(ClientLoop *loop, const ClientCall *call)
     Process *process = process_at(loop, number);
 
     g_assert(process->state == PROCESS_HELD && process->id == call->id);
-    process->repeat = call->repeat;
+    process->repeat = call->repeat && repeats(loop);
     process->exact = call->exact;
     process->request = slice_keep(call->request);
     wait_to_send(loop, number);
@@ -402,40 +392,25 @@ compare_waiting(gconstpointer one, gconstpointer other, gpointer data)
     return stale ? -order : order;
 }
 
-/* Returns how many more requests may be unanswered. */
-static unsigned
-room_of(const ClientLoop *loop)
-{
-    unsigned most = loop->window / WINDOW_PARTS;
-
-    return loop->pace <= PACE_CONNECTED || loop->lane.waits
-               ? UINT_MAX
-               : most - MIN(loop->sent, most);
-}
-
 /* Requests of one step leave together if they go into a stream: each delivery
  * costs the simulator time. */
 static void
 send_requests(ClientLoop *loop, Effects *fx)
 {
     unsigned most, done = 0;
-    size_t size = 0;
+    size_t first = 0, size = 0;
 
-    if (!loop->connected || loop->leaving || loop->now < loop->send_at) {
+    if (!loop->connected || loop->leaving || loop->now < loop->pace.send_at) {
         return;
     }
-    if (loop->pace == PACE_CONNECTED && loop->waiting->len > 0) {
-        unsigned first = g_array_index(loop->waiting, unsigned, 0);
-        size_t each = MAX(process_at(loop, first)->request.size, 16);
-
-        loop->pace = PACE_STARTS;
-        loop->window = (unsigned)MAX(FIRST_BYTES / each, 4) * WINDOW_PARTS;
+    if (loop->waiting->len > 0) {
+        first = process_at(loop, g_array_index(loop->waiting, unsigned, 0))
+                    ->request.size;
     }
-    most = room_of(loop);
-    if (most > loop->waiting->len && loop->served > loop->sent) {
-        loop->pace = PACE_FREE;
-    } else if (most > 0 && most < loop->waiting->len &&
-               loop->now >= loop->sorted_at + BACKOFF) {
+    most =
+        client_pace_admit(&loop->pace, loop->sent, loop->waiting->len, first);
+    if (most > 0 && most < loop->waiting->len &&
+        loop->now >= loop->sorted_at + CLIENT_PACE_PAUSE) {
         g_array_sort_with_data(loop->waiting, compare_waiting, loop);
         loop->sorted_at = loop->now;
     }
@@ -449,9 +424,11 @@ send_requests(ClientLoop *loop, Effects *fx)
         }
         process->state = PROCESS_SENT;
         process->sent_at = MAX(loop->now, process->waits_until);
+        loop->asked_at = MIN(loop->asked_at, process->sent_at);
         if (process->repeat) {
-            set_wake(loop, number,
-                     MIN(process->deadline, process->sent_at + loop->patience));
+            set_wake(
+                loop, number,
+                MIN(process->deadline, process->sent_at + loop->pace.patience));
         }
         loop->sent++;
         most--;
@@ -504,13 +481,7 @@ client_loop_end_at(ClientLoop *loop, uint64_t id, ClientOutcome outcome,
     }
     loop->served_sent_at = process->sent_at;
     loop->served_at = loop->now;
-    loop->served++;
-    loop->pause /= 4;
-    if (loop->pace > PACE_CONNECTED) {
-        loop->window += loop->pace == PACE_STARTS   ? 3 * WINDOW_PARTS
-                        : loop->served > loop->sent ? WINDOW_PARTS
-                                                    : 1;
-    }
+    client_pace_served(&loop->pace, loop->now, loop->sent, process->doubtful);
     finish(loop, (unsigned)number, outcome, value, fx);
 }
 
@@ -525,25 +496,10 @@ client_loop_retry(ClientLoop *loop, uint64_t id, NodeId node)
     loop->sent--;
     wait_to_send(loop, (unsigned)number);
     if (node == loop->search.server || loop->lane.node != 0) {
-        /* Hundreds of clients must not fill the node's link with refusals. */
-        if (loop->lane.waits) {
-            loop->send_at = loop->now + BACKOFF;
-        } else if (loop->sent == 0) {
-            /* A single call needs many tries before its time-out. */
-            SimTime most = loop->timeout / 32 * MIN(loop->waiting->len, 4) *
-                           MIN(loop->waiting->len, 4);
-
-            loop->pause = MAX(MIN(2 * loop->pause, most), BACKOFF);
-            loop->send_at =
-                loop->now + loop->pause -
-                stream_below(&loop->dice, (loop->pause - BACKOFF) / 2 + 1);
-        }
-        loop->window = MAX(loop->sent, 1) * WINDOW_PARTS;
-        loop->served = 0;
-        loop->pace = PACE_REFUSED;
-        loop->busy_until = loop->now + loop->timeout;
-        reset_patience(loop);
+        client_pace_busy(&loop->pace, loop->now, loop->sent, loop->waiting->len,
+                         &loop->dice);
     } else {
+        client_pace_redirected(&loop->pace, loop->now, node);
         client_loop_prefer(loop, node);
     }
 }
@@ -556,7 +512,7 @@ client_loop_doubt(ClientLoop *loop, uint64_t id, Effects *fx)
     if (number < 0) {
         return;
     }
-    if (!process_at(loop, (unsigned)number)->exact) {
+    if (!process_at(loop, (unsigned)number)->exact || !repeats(loop)) {
         finish(loop, (unsigned)number, CLIENT_INFO, NULL, fx);
         return;
     }
@@ -616,8 +572,8 @@ take_answer(ClientLoop *loop, uint64_t id)
     if (process->state != PROCESS_SENT || process->id != id) {
         return -1;
     }
-    note_wait(loop, loop->now - MIN(process->sent_at, loop->now));
-    reset_patience(loop);
+    client_pace_answered(&loop->pace, loop->now,
+                         loop->now - MIN(process->sent_at, loop->now));
     return (int)number;
 }
 
@@ -655,7 +611,8 @@ finish(ClientLoop *loop, unsigned number, ClientOutcome outcome,
     } else {
         bool hurries = loop->insists && !client_answered(outcome);
 
-        rest(loop, number, loop->now + (hurries ? BACKOFF : loop->think));
+        rest(loop, number,
+             loop->now + (hurries ? CLIENT_PACE_PAUSE : loop->think));
     }
     if (loop->ended != NULL) {
         loop->ended(loop->client, process->owner, outcome);
@@ -677,7 +634,6 @@ go_to(ClientLoop *loop, NodeId node, Effects *fx)
     if (loop->opening) {
         loop->opened_at = loop->now;
         loop->number++;
-        loop->pace = PACE_CONNECTED;
         effects_open(fx, link_of(loop));
     }
 }
@@ -691,8 +647,8 @@ leave(ClientLoop *loop, NodeId next, Effects *fx)
         effects_close(fx, link_of(loop));
     }
     loop->opening = loop->connected = loop->leaving = loop->broken = false;
-    loop->send_at = 0;
-    loop->served = 0;
+    loop->asked_at = SIM_NEVER;
+    client_pace_left(&loop->pace);
     for (unsigned i = 0; loop->sent > 0 && i < loop->processes->len; i++) {
         Process *process = process_at(loop, i);
 
@@ -720,11 +676,12 @@ set_timer(ClientLoop *loop, Effects *fx)
         wake = MIN(wake, MAX(loop->next_arrival, loop->due));
     }
     if (loop->opening) {
-        wake = MIN(wake, loop->opened_at + loop->patience);
+        wake = MIN(wake, opens_by(loop));
     } else if (!loop->connected) {
         wake = MIN(wake, needs_node(loop) ? loop->connect_at : SIM_NEVER);
-    } else if (!loop->leaving && loop->waiting->len > 0 && room_of(loop) > 0) {
-        wake = MIN(wake, loop->send_at);
+    } else if (!loop->leaving && loop->waiting->len > 0 &&
+               client_pace_room(&loop->pace, loop->sent) > 0) {
+        wake = MIN(wake, loop->pace.send_at);
     }
     if (wake != loop->wake_at) {
         loop->wake_at = wake;
@@ -756,6 +713,13 @@ static uint64_t
 process_name(const ClientLoop *loop, unsigned number)
 {
     return number * loop->clients + (loop->self - loop->search.count - 1);
+}
+
+/* The request needs another round trip within the time-out. */
+static SimTime
+opens_by(const ClientLoop *loop)
+{
+    return loop->opened_at + MIN(loop->pace.patience, loop->timeout / 2);
 }
 
 static LinkId

@@ -11,17 +11,19 @@
  *
  * The loop reads the lines of NodeSetup.config that the simulator makes of the
  * scenario's clients[].rate, think, outstanding, timeout, start and stop. In
- * clients[].config it has two settings of its own:
+ * clients[].config it has three settings of its own:
  *
- *     retry    How long a call may wait before another node is asked
- *              (default 250 ms). Each further node has twice as much time, up
- *              to half of clients[].timeout, until one answers. A request that
- *              cannot be repeated is not given up before clients[].timeout.
- *              The time begins again with each answer to an earlier call.
- *              A node that was recently busy has four times `retry`.
- *              An answer that only names another node also resets the time.
- *              So a client may never reach a leader whose round trip is longer
- *              than `retry`, or than half of clients[].timeout.
+ *     retry    How long a call waits at first before another node is asked
+ *              (default 250 ms). The time begins again with each answer to an
+ *              earlier call. A request that cannot be repeated is not given up
+ *              before clients[].timeout. A stream has at most half of that to
+ *              open.
+ *     retry_policy
+ *              adaptive (default): the wait follows the measured round trip,
+ *              and grows while nodes are silent or busy, up to
+ *              clients[].timeout. fixed: the wait is always `retry`. none: as
+ *              adaptive, but a request that may have reached a node is never
+ *              repeated. With each policy, a refused request is sent again.
  *     insists  If on, the loop asks another node after each time-out. After an
  *              operation without an answer, a closed loop does not think. */
 #ifndef SEEDBED_CLIENT_LOOP_H

@@ -7,12 +7,8 @@
 #include <glib.h>
 
 #include "nodes/client_loop_demand.h"
+#include "nodes/client_pace.h"
 #include "nodes/leader_search.h"
-
-/* The pause before a node is asked again, or another one. */
-#define BACKOFF (20 * SIM_MS)
-/* While a node refuses requests, so many answers allow one more of them. */
-#define WINDOW_PARTS 8u
 
 typedef enum ProcessState {
     PROCESS_IDLE,
@@ -20,15 +16,6 @@ typedef enum ProcessState {
     PROCESS_WAITING, /* its request is to be sent */
     PROCESS_SENT,    /* and not answered yet */
 } ProcessState;
-
-/* Requests should wait in the loop, where the late ones can go last, and not in
- * a connection. So a window limits them until none waits. */
-typedef enum Pace {
-    PACE_FREE,
-    PACE_CONNECTED, /* nothing is sent yet */
-    PACE_STARTS,    /* the window grows as fast as TCP's */
-    PACE_REFUSED,   /* it is what the node took, and grows slowly */
-} Pace;
 
 typedef struct Process {
     ProcessState state;
@@ -57,7 +44,7 @@ struct ClientLoop {
     NodeId self;
     /* Settings. */
     uint64_t clients; /* in the run */
-    uint64_t timeout, start, stop, retry;
+    uint64_t timeout, start, stop;
     uint64_t interval; /* open loop: mean time between two operations; 0: closed
                         * loop */
     uint64_t think, outstanding; /* closed loop */
@@ -75,8 +62,7 @@ struct ClientLoop {
     Stream dice; /* of this input */
     SimTime wake_at;
     ClientLane lane;
-    SimTime slowest;    /* about the longest time that recent answers took */
-    SimTime slowest_at; /* when that was last updated */
+    ClientPace pace;
     /* The connection. */
     LeaderSearch search;
     uint32_t number; /* of the stream */
@@ -87,15 +73,10 @@ struct ClientLoop {
     NodeId leave_for;
     SimTime connect_at;
     SimTime opened_at; /* when the loop asked for the stream */
-    SimTime send_at;   /* the node is busy: nothing is sent before */
-    SimTime pause;     /* before send_at; it doubles with each refusal */
+    SimTime asked_at;  /* the first request since the node's last message, or
+                        * SIM_NEVER */
     SimTime served_at, served_sent_at; /* of the last served call */
-    SimTime busy_until; /* the node was busy: it gets more patience */
-    Pace pace;
-    unsigned window;   /* unanswered requests, in WINDOW_PARTS; see Pace */
-    unsigned served;   /* calls since the last refusal */
-    SimTime sorted_at; /* of `waiting` */
-    SimTime patience;  /* a node that is silent for so long is left */
+    SimTime sorted_at;                 /* of `waiting` */
 };
 
 static inline Process *

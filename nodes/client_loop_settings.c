@@ -7,7 +7,7 @@
 
 #include "nodes/client_loop_private.h"
 
-#define OWN_KEYS 9u
+#define OWN_KEYS 10u
 #define TIME_MAX (UINT64_MAX / 64)
 
 ClientLoop *
@@ -16,6 +16,8 @@ client_loop_new(const NodeSetup *setup, const ClientProtocol *protocol,
                 char *error, size_t error_size)
 {
     ClientLoop *loop = g_new0(ClientLoop, 1);
+    uint64_t retry = CLIENT_LOOP_RETRY;
+    ConfigChoice policy = {client_pace_policies, RETRY_ADAPTIVE};
     ConfigKey all[OWN_KEYS + 48] = {
         {"clients", CONFIG_COUNT, &loop->clients, 1, NODE_ID_SIMULATED_MAX, ""},
         {"timeout", CONFIG_DURATION, &loop->timeout, 1, TIME_MAX, ""},
@@ -24,7 +26,8 @@ client_loop_new(const NodeSetup *setup, const ClientProtocol *protocol,
         {"interval", CONFIG_DURATION, &loop->interval, 1, TIME_MAX, ""},
         {"think", CONFIG_DURATION, &loop->think, 0, TIME_MAX, ""},
         {"outstanding", CONFIG_COUNT, &loop->outstanding, 1, 100000, ""},
-        {"retry", CONFIG_DURATION, &loop->retry, 1, TIME_MAX, ""},
+        {"retry", CONFIG_DURATION, &retry, 1, TIME_MAX, ""},
+        {"retry_policy", CONFIG_CHOICE, &policy, 0, 0, ""},
         {"insists", CONFIG_SWITCH, &loop->insists, 0, 0, ""},
     };
 
@@ -34,8 +37,7 @@ client_loop_new(const NodeSetup *setup, const ClientProtocol *protocol,
     }
     loop->clients = loop->outstanding = 1;
     loop->timeout = SIM_S;
-    loop->stop = loop->wake_at = SIM_NEVER;
-    loop->retry = CLIENT_LOOP_RETRY;
+    loop->stop = loop->wake_at = loop->asked_at = SIM_NEVER;
     if (!config_parse(setup->config, all, OWN_KEYS + key_count, error,
                       error_size)) {
         g_free(loop);
@@ -44,9 +46,11 @@ client_loop_new(const NodeSetup *setup, const ClientProtocol *protocol,
     loop->protocol = protocol;
     loop->client = client;
     loop->self = setup->self;
-    loop->search = (LeaderSearch){
-        .count = setup->node_count, .pause_min = BACKOFF, .shuffles = true};
-    loop->patience = MIN(loop->retry, loop->timeout / 2);
+    loop->search = (LeaderSearch){.count = setup->node_count,
+                                  .pause_min = CLIENT_PACE_PAUSE,
+                                  .shuffles = true};
+    client_pace_init(&loop->pace, (RetryPolicy)policy.chosen, retry,
+                     loop->timeout);
     loop->processes = g_array_new(FALSE, FALSE, sizeof(Process));
     loop->order = g_array_new(FALSE, FALSE, sizeof(unsigned));
     loop->idle = g_array_new(FALSE, FALSE, sizeof(unsigned));
@@ -80,5 +84,6 @@ client_loop_on_demand(ClientLoop *loop, ClientEnded *ended, ClientLane lane)
     g_assert(loop->interval > 0 && loop->processes->len == 0);
     loop->ended = ended;
     loop->lane = lane;
+    loop->pace.waits = lane.waits;
     loop->due = SIM_NEVER;
 }

@@ -12,6 +12,7 @@ libnodes_a_SOURCES += %D%/client.h
 libnodes_a_SOURCES += %D%/client_loop.c %D%/client_loop.h
 libnodes_a_SOURCES += %D%/client_loop_private.h
 libnodes_a_SOURCES += %D%/client_loop_settings.c %D%/client_loop_demand.h
+libnodes_a_SOURCES += %D%/client_pace.c %D%/client_pace.h
 libnodes_a_SOURCES += %D%/cold.h
 libnodes_a_SOURCES += %D%/config.c %D%/config.h
 libnodes_a_SOURCES += %D%/dice.h
@@ -33,7 +34,7 @@ libnodes_a_SOURCES += %D%/csv_guard.h %D%/text_start.h
 # headers are where they are installed.
 lib_LIBRARIES += libseedbed-node.a
 libseedbed_node_a_SOURCES = \
-	%D%/bytes.c %D%/client_loop.c %D%/config.c %D%/effects.c \
+	%D%/bytes.c %D%/client_loop.c %D%/client_pace.c %D%/config.c %D%/effects.c \
 	%D%/client_loop_settings.c %D%/frame.c %D%/hash.c %D%/packed.c %D%/quantity.c
 nobase_pkginclude_HEADERS = \
 	%D%/buggify.h %D%/bytes.h %D%/client.h %D%/client_loop.h \

@@ -55,7 +55,7 @@ service_client_end(ClientLoop *loop, ServiceSession *session,
     case SERVICE_BUSY:
         client_loop_retry(loop, reply->id, client_loop_node(loop));
         if (BUG(KV_CLIENT_FLOODS)) {
-            loop->pace = PACE_FREE;
+            loop->pace.phase = PACE_FREE;
         }
         break;
     case SERVICE_UNKNOWN:

@@ -3,8 +3,6 @@
  * groups, any answer from another host counts. */
 #include "sim/run/run_clients.h"
 
-#include "nodes/client_loop.h"
-#include "nodes/quantity.h"
 #include "nodes/scripts/modules/script_operation.h"
 #include "sim/carriers/mailbox_words.h"
 #include "sim/companion/trace_words.h"
@@ -245,19 +243,14 @@ run_clients_modelled(const RunClients *clients, NodeId id,
                            CLIENT_OPERATION_MAX);
 }
 
-/* Returns true if the clients of @group, from @first on, try another node
- * before an answer can arrive. */
+/* Returns true if the clients of @group, from @first on, time out before an
+ * answer can arrive. */
 static bool
 is_impatient(const Scenario *scenario, const Ways *ways,
              const ClientGroup *group, NodeId first)
 {
-    SimTime retry = CLIENT_LOOP_RETRY, longest = 0;
+    SimTime longest = 0;
 
-    for (char **line = group->config.lines; line && *line != NULL; line++) {
-        if (g_str_has_prefix(*line, "retry=")) {
-            (void)quantity_duration(*line + strlen("retry="), &retry, NULL);
-        }
-    }
     for (NodeId node = 1; node <= scenario->cluster_count; node++) {
         const NetemConfig *there = ways_between(ways, first, node);
         const NetemConfig *back = ways_between(ways, node, first);
@@ -268,8 +261,7 @@ is_impatient(const Scenario *scenario, const Ways *ways,
         }
     }
     /* A new connection takes a round trip, too. */
-    return !client_program_of(group)->own_loop &&
-           2 * longest >= MIN(retry, group->timeout / 2);
+    return !client_program_of(group)->own_loop && 2 * longest >= group->timeout;
 }
 
 /* Returns NULL if @group was served, or has made no request and need not. */
@@ -291,9 +283,8 @@ why_unserved(const ClientGroup *group, const Group *own, SimTime end,
                    ? "its operations ended in errors or time-outs; check its "
                      "addresses and time-outs, and the errors that it catches"
                : impatient
-                   ? "it tries another node before an answer can arrive; set "
-                     "its config.retry to several round trips, and its "
-                     "`timeout` to twice that"
+                   ? "it times out before an answer can arrive; set its "
+                     "`timeout` to several round trips"
                    : "no operation got an answer; raise its `timeout`, start "
                      "it earlier, or "
                      "check that its `program` fits nodes.program";

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 UNIT_TESTS += %D%/test_buggify
 UNIT_TESTS += %D%/test_client_loop
+UNIT_TESTS += %D%/test_client_pace
 UNIT_TESTS += %D%/test_config
 UNIT_TESTS += %D%/test_frame
 UNIT_TESTS += %D%/test_packed
@@ -9,6 +10,7 @@ UNIT_TESTS += %D%/test_quantity
 UNIT_TESTS += %D%/test_script
 SHELL_TESTS += %D%/test_children.sh
 SHELL_TESTS += %D%/test_client_model.sh
+SHELL_TESTS += %D%/test_far_clients.sh
 SHELL_TESTS += %D%/test_companion.sh
 SHELL_TESTS += %D%/test_inspect.sh
 SLOW_TESTS += %D%/test_other_raft.sh

@@ -20,6 +20,9 @@
  *   d  is down: no stream opens
  *   c  is cut off: a stream neither opens nor breaks
  *   h  is far away, is silent for 4 s, and then answers
+ *   g  is 150 ms away, and answers after two round trips
+ *   w  answers after 600 ms       v  does so only for every tenth request
+ *   o  is busy at first, and then loses one request
  *   m  answers that a condition did not hold, which counts as a failure
  *   u  does not know whether it happened
  *   e  refuses, but an earlier node may have done it */
@@ -70,8 +73,8 @@ static const Row rows[] = {
     /* All are silent for 4 s. Operations that begin meanwhile end too late,
      * which is not the fault of the nodes. */
     {"interval=10 ms, timeout=1 s", "hhh", "", "964: 581 0 376"},
-    {"interval=10 ms, timeout=1 s", "hhh", "r", "970: 632 0 321"},
-    {"interval=10 ms, timeout=1 s", "hhh", "dr", "937: 606 0 321"},
+    {"interval=10 ms, timeout=1 s", "hhh", "r", "911: 586 0 312"},
+    {"interval=10 ms, timeout=1 s", "hhh", "dr", "979: 635 0 335"},
     /* Refused: the operation had no effect, and the leader is asked. */
     {"think=10 ms", "rrl", "", "833: 833 0 0"},
     {"think=10 ms", "rrl", "d", "834: 833 0 0"},
@@ -91,6 +94,24 @@ static const Row rows[] = {
     {"think=1 s", "eee", "rx", "10: 0 10 0"},
     {"think=20 s, retry=100 ms", "sse", "rx", "1: 0 0 1"},
     {"think=20 s, retry=100 ms", "uue", "rx", "1: 0 0 1"},
+    /* Distant or slow leaders are reached, although followers answer soon. */
+    {"interval=10 ms", "ggg", "", "931: 856 0 17"},
+    {"interval=10 ms", "rrg", "r", "989: 791 67 70"},
+    {"think=10 ms", "rrw", "r", "15: 11 0 3"},
+    {"interval=10 ms", "rrv", "r", "951: 943 0 1"},
+    /* The same with the other policies. */
+    {"interval=10 ms, retry_policy=fixed", "ggg", "", "937: 0 850 0"},
+    {"think=10 ms, retry_policy=fixed", "rrw", "r", "10: 0 0 9"},
+    {"think=10 ms, retry_policy=fixed, retry=700 ms", "rrw", "r", "17: 16 0 0"},
+    {"think=10 ms, retry_policy=none", "rrw", "r", "17: 16 0 0"},
+    {"think=10 ms, retry_policy=none", "bba", "r", "831: 827 0 3"},
+    {"think=1 s, retry_policy=none", "uua", "rx", "10: 0 0 10"},
+    /* A lost datagram does not keep the window of one request closed. */
+    {"interval=10 ms", "ooo", "dr", "944: 943 0 0"},
+    {"interval=10 ms", "ooo", "d", "973: 970 1 1"},
+    /* No request is sent with enough time left to outlast the patience. */
+    {"interval=1 ms, retry=900 ms, retry_policy=fixed", "ssa", "",
+     "9925: 8955 0 970"},
 };
 
 /* An event that will reach the client. */
@@ -115,6 +136,7 @@ typedef struct World {
     GArray *coming;
     SimTime now, timer;
     unsigned counts[4]; /* operations begun, and by ClientOutcome */
+    unsigned requests;
     bool busy[5000];
 } World;
 
@@ -150,6 +172,8 @@ answer(void *user, Slice bytes, Effects *fx)
     memcpy(&id, bytes.data, 8);
     if (bytes.data[8] == 'r') {
         client_loop_retry(client->loop, id, 3);
+    } else if (bytes.data[8] == 'o') {
+        client_loop_retry(client->loop, id, client_loop_node(client->loop));
     } else if (bytes.data[8] == 'u') {
         client_loop_doubt(client->loop, id, fx);
     } else if (bytes.data[8] == 'e') {
@@ -169,13 +193,34 @@ answer(void *user, Slice bytes, Effects *fx)
 static void
 come(World *world, LinkId link, LinkState state, uint64_t id, char word)
 {
-    SimTime delay = word == 'h' ? FAR : DELAY;
-    Coming coming = {
-        .at = world->now + 2 * delay, .link = link, .state = state};
+    bool slow = state == 0 && (word == 'g' || word == 'w');
+    SimTime took = slow          ? 600 * SIM_MS
+                   : word == 'g' ? 300 * SIM_MS
+                   : word == 'h' ? 2 * FAR
+                                 : 2 * DELAY;
+    Coming coming = {.at = world->now + took, .link = link, .state = state};
+    unsigned place = world->coming->len;
 
+    while (place > 0 &&
+           g_array_index(world->coming, Coming, place - 1).at > coming.at) {
+        place--;
+    }
     memcpy(coming.answer, &id, 8);
     coming.answer[8] = (uint8_t)word;
-    g_array_append_val(world->coming, coming);
+    g_array_insert_val(world->coming, place, coming);
+}
+
+/* Returns how @node treats the request with this @number, from 1. */
+static char
+word_of(char node, unsigned number)
+{
+    if (node == 'o') {
+        return "osa"[MIN(number, 3) - 1];
+    }
+    if (node == 'v') {
+        return number % 10 == 0 ? 'w' : 'a';
+    }
+    return node;
 }
 
 static void
@@ -216,15 +261,17 @@ carry(World *world, const Effect *effect)
             return;
         }
         for (unsigned i = 0; i < effect->part_count; i++) {
+            char word = word_of(node, ++world->requests);
+
             memcpy(&id, effect->parts[i].data, 8);
-            if (node != 's' && (node != 'h' || world->now >= 4 * SIM_S)) {
-                come(world, link, 0, id, node);
+            if (word != 's' && (word != 'h' || world->now >= 4 * SIM_S)) {
+                come(world, link, 0, id, word);
             }
         }
     }
 }
 
-/* Returns the next event, in the order of sending, or false if there is
+/* Returns the next event, in the order of time, or false if there is
  * none. */
 static bool
 happen(World *world, Input *input, Coming *coming)

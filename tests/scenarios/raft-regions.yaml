@@ -15,9 +15,6 @@ network:
   regions: global
   links: "delay 1ms 500us"
 
-# The longest round trip is 3 ms longer than the default `retry`, so `seedbed run`
-# warns: with seed 1, the clients in Europe do not reach the first leader. For a
-# study, give the clients `config: {retry: "1 s"}`.
 clients:
   - {count: 2, think: "50 ms", timeout: "5 s", region: eu-central-1}
   - {count: 2, think: "50 ms", timeout: "5 s", region: us-east-1}

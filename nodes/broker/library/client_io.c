@@ -261,7 +261,7 @@ pump_run(Pump *pump, uint64_t now, bool read)
         if (!dial_advance(dial)) {
             fail(pump);
         } else if (dial->established) {
-            pubsub_opened(pump->core);
+            pubsub_opened(pump->core, now);
         }
     }
     if (dial->established) {

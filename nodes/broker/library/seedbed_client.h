@@ -70,13 +70,14 @@ typedef struct SeedbedOptions {
     size_t size;
     /* unix:PATH, tcp:HOST:PORT or tls:HOST:PORT, with commas between them. */
     const char *servers;
-    const char *label;           /* for the broker's metrics */
-    bool event_loop;             /* no thread; call seedbed_client_process() */
-    uint32_t connect_timeout_ms; /* for one attempt (2000) */
-    uint32_t backoff_min_ms;     /* the first pause between attempts (10) */
-    uint32_t backoff_max_ms;     /* all pauses of a round of servers (1000) */
-    uint32_t circuit_after_ms;   /* the outage that opens the circuit (5000) */
-    const char *tls_ca;          /* a PEM file (the system's authorities) */
+    const char *label; /* for the broker's metrics */
+    bool event_loop;   /* no thread; call seedbed_client_process() */
+    uint32_t
+        connect_timeout_ms;    /* for one attempt (2000); on long links, more */
+    uint32_t backoff_min_ms;   /* the first pause between attempts (10) */
+    uint32_t backoff_max_ms;   /* all pauses of a round of servers (1000) */
+    uint32_t circuit_after_ms; /* the outage that opens the circuit (5000) */
+    const char *tls_ca;        /* a PEM file (the system's authorities) */
     const char *tls_certificate; /* a PEM file with the client's chain */
     const char *tls_key;         /* a PEM file (`tls_certificate`) */
     const char *tls_name;        /* that the server must prove (HOST) */

@@ -188,6 +188,7 @@ pubsub_step(Pubsub *client, uint64_t now)
     client->state = PUBSUB_OPENING;
     client->has_stream = true;
     client->extended = false;
+    client->opened_at = now;
     client->due = after(now, client->settings.connect_timeout);
     client->down_since = MIN(client->down_since, now);
     client->metrics.attempts++;
@@ -195,9 +196,14 @@ pubsub_step(Pubsub *client, uint64_t now)
 }
 
 void
-pubsub_opened(Pubsub *client)
+pubsub_opened(Pubsub *client, uint64_t now)
 {
     if (client->state == PUBSUB_OPENING) {
+        /* WELCOME needs another round trip, however long that is. */
+        uint64_t took =
+            MIN(now - client->opened_at, client->settings.connect_timeout);
+
+        client->due = MAX(client->due, after(now, 2 * took));
         client->state = PUBSUB_GREETING;
         pubsub_put(client, &(BrokerPacket){.kind = BROKER_HELLO,
                                            .instance = client->instance,

@@ -115,7 +115,7 @@ typedef struct Pubsub {
     uint64_t timeout, silence; /* as in WELCOME */
     uint64_t term;             /* of the last leader that it has used */
     uint64_t due;              /* of the next attempt, or of the time-out */
-    uint64_t ping_due, ready_since, down_since;
+    uint64_t opened_at, ping_due, ready_since, down_since;
 } Pubsub;
 
 PubsubStep pubsub_step(Pubsub *client, uint64_t now);
@@ -125,7 +125,8 @@ bool pubsub_output(Pubsub *client, uint64_t now, Slice *bytes);
  * Output counts only if the stream @has_room. */
 uint64_t pubsub_deadline(const Pubsub *client, bool has_room);
 
-void pubsub_opened(Pubsub *client);
+/* The broker then has at least twice the time that the stream took to open. */
+void pubsub_opened(Pubsub *client, uint64_t now);
 /* If @bytes have an owner, messages are views into them. */
 void pubsub_feed(Pubsub *client, uint64_t now, Slice bytes);
 /* The stream has ended or could not be opened, and the host has released it. */

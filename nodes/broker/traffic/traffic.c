@@ -196,7 +196,7 @@ on_link(Traffic *traffic, LinkId link, LinkState state)
         effects_close(traffic->fx, link);
     }
     if (link == traffic->link && state == LINK_UP) {
-        pubsub_opened(traffic->client);
+        pubsub_opened(traffic->client, traffic->now);
     } else if (link == traffic->link) {
         traffic->link = 0;
         pubsub_closed(traffic->client, traffic->now,

@@ -7,8 +7,6 @@
 
 #include "nodes/scheduler/task_wire.h"
 
-#define PAUSE (20 * SIM_MS)
-
 static void
 hang_up(Caller *caller, Effects *fx)
 {
@@ -31,6 +29,13 @@ send_request(const Caller *caller, Effects *fx)
 }
 
 static void
+begin_wait(Caller *caller, SimTime now, Effects *fx)
+{
+    caller->asked_at = now;
+    effects_timer(fx, CALLER_TIMER, now + caller->pace.patience);
+}
+
+static void
 try_node(Caller *caller, SimTime now, Effects *fx)
 {
     for (unsigned i = 0; i < caller->search.count &&
@@ -49,7 +54,7 @@ try_node(Caller *caller, SimTime now, Effects *fx)
         frame_init(&caller->frame, TASK_REPLY_MAX);
         effects_open(fx, caller->link);
     }
-    effects_timer(fx, CALLER_TIMER, now + caller->patience);
+    begin_wait(caller, now, fx);
 }
 
 static void
@@ -63,7 +68,7 @@ move_on(Caller *caller, NodeId hint, SimTime now, Effects *fx)
     if (!caller->aimed) {
         (void)leader_search_next(&caller->search, hint, NULL);
     }
-    effects_timer(fx, CALLER_TIMER, now + PAUSE);
+    effects_timer(fx, CALLER_TIMER, now + CLIENT_PACE_PAUSE);
 }
 
 void
@@ -75,7 +80,10 @@ caller_ask(Caller *caller, Channel channel, const void *message, NodeId aim,
     caller->channel = channel;
     caller->aimed = aim != 0;
     caller->search.server = aim != 0 ? aim : caller->search.server;
-    caller->patience = caller->timeout / 4 + 1;
+    if (caller->link_count == 0) {
+        client_pace_init(&caller->pace, RETRY_ADAPTIVE, caller->timeout / 4 + 1,
+                         caller->timeout);
+    }
     try_node(caller, now, fx);
 }
 
@@ -88,12 +96,15 @@ on_bytes(Caller *caller, const Input *input, ServiceReply *reply, Effects *fx)
     if (frame_next(&caller->frame, &message) != FRAME_READY) {
         return false;
     }
+    client_pace_answered(&caller->pace, input->now,
+                         input->now - caller->asked_at);
     if (!service_wire_decode(message, reply) || reply->id != caller->id ||
         reply->status == SERVICE_BUSY || reply->status == SERVICE_UNKNOWN ||
         (reply->status == SERVICE_NOT_LEADER && !caller->aimed)) {
         move_on(caller, reply->leader, input->now, fx);
         return false;
     }
+    client_pace_served(&caller->pace, input->now, 1, true);
     reply->value = slice_keep(reply->value);
     g_clear_pointer(&caller->request, bytes_unref);
     effects_timer(fx, CALLER_TIMER, SIM_NEVER);
@@ -109,7 +120,10 @@ caller_step(Caller *caller, const Input *input, ServiceReply *reply,
 {
     if (input->kind == INPUT_LINK && input->link.link == caller->link) {
         if (input->link.state == LINK_UP) {
+            client_pace_connected(&caller->pace, input->now,
+                                  input->now - caller->asked_at);
             send_request(caller, fx);
+            begin_wait(caller, input->now, fx);
         } else {
             move_on(caller, 0, input->now, fx);
         }
@@ -121,7 +135,7 @@ caller_step(Caller *caller, const Input *input, ServiceReply *reply,
         if (caller->link == 0) {
             try_node(caller, input->now, fx);
         } else {
-            caller->patience = MIN(2 * caller->patience, caller->timeout);
+            client_pace_silent(&caller->pace, input->now, true);
             move_on(caller, 0, input->now, fx);
         }
     }

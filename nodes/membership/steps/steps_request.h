@@ -4,6 +4,7 @@
 #ifndef SEEDBED_STEPS_REQUEST_H
 #define SEEDBED_STEPS_REQUEST_H
 
+#include "nodes/client_pace.h"
 #include "nodes/effects.h"
 #include "nodes/frame.h"
 #include "nodes/leader_search.h"
@@ -21,8 +22,9 @@ typedef struct Caller {
     Bytes *request;  /* NULL: it is answered */
     Channel channel;
     bool aimed;
-    SimTime patience;
-    LinkId link; /* or 0 */
+    ClientPace pace;
+    SimTime asked_at; /* for a stream or an answer */
+    LinkId link;      /* or 0 */
     uint32_t link_count;
     Frame frame;
 } Caller;

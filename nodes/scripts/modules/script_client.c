@@ -39,6 +39,22 @@ retry_of(const char *lines)
                : CLIENT_LOOP_RETRY;
 }
 
+/* Raises an error if `retry_policy` names no policy. */
+static RetryPolicy
+policy_of(lua_State *lua)
+{
+    ConfigChoice policy = {client_pace_policies, RETRY_ADAPTIVE};
+    const ConfigKey key = {"retry_policy", CONFIG_CHOICE, &policy, 0, 0, ""};
+    const char *at = strstr(runtime_config(lua), "\nretry_policy=") ?: "\n";
+    char line[80], error[160];
+
+    g_snprintf(line, sizeof(line), "%.*s", (int)strcspn(at + 1, "\n"), at + 1);
+    if (!config_parse(line, &key, 1, error, sizeof(error))) {
+        luaL_error(lua, "config.%s", error);
+    }
+    return (RetryPolicy)policy.chosen;
+}
+
 ScriptClient *
 script_client_of(lua_State *lua)
 {
@@ -59,6 +75,7 @@ script_client_of(lua_State *lua)
     *client =
         (ScriptClient){.timeout = setting(setup->config, "timeout=", SIM_S),
                        .retry = retry_of(runtime_config(lua)),
+                       .policy = policy_of(lua),
                        .clients = clients,
                        .place = setup->self - setup->node_count - 1};
     lua_setfield(lua, LUA_REGISTRYINDEX, KEY);

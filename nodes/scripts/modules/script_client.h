@@ -4,6 +4,7 @@
 #ifndef SEEDBED_SCRIPT_CLIENT_H
 #define SEEDBED_SCRIPT_CLIENT_H
 
+#include "nodes/client_pace.h"
 #include "nodes/scripts/runtime.h"
 
 /* Operations under way. All of them may end in one step of the node. */
@@ -11,6 +12,7 @@
 
 typedef struct ScriptClient {
     SimTime timeout, retry;
+    RetryPolicy policy;
     uint32_t clients, place; /* in the run; which of them this is, from 0 */
     uint32_t made, idle_count;
     uint32_t idle[]; /* the processes without an operation */

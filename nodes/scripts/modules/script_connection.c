@@ -374,15 +374,15 @@ new_connection(lua_State *lua, ScriptClient *client, const ScriptService *kind,
 {
     Connection *connection = g_new0(Connection, 1);
     NodeSetup setup = *runtime_setup(lua);
-    char config[100], error[160];
+    char config[128], error[160];
     bool good;
 
     /* The loop's time-out only limits how long it waits for one node. */
     g_snprintf(config, sizeof(config),
                "interval=1 ns\ntimeout=%" G_GUINT64_FORMAT
-               " ns\nretry=%" G_GUINT64_FORMAT " ns\n",
-               CLAMP(client->timeout, 2 * SIM_MS, 86400 * SIM_S),
-               client->retry);
+               " ns\nretry=%" G_GUINT64_FORMAT " ns\nretry_policy=%s\n",
+               CLAMP(client->timeout, 2 * SIM_MS, 86400 * SIM_S), client->retry,
+               client_pace_policies[client->policy]);
     setup.config = config;
     connection->kind = kind;
     connection->route = call->route;

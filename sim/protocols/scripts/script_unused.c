@@ -69,11 +69,12 @@ find_settings(Checks *checks)
         const ClientGroup *group = &scenario->clients[i];
         g_autofree char *path = g_strdup_printf("clients.%u.", i);
 
-        /* The modules for the built-in systems read `retry`. */
+        /* The modules for the built-in systems read these two. */
         for (char **line = group->config.lines;
              group->script.text != NULL && line != NULL && *line != NULL;
              line++) {
             if (!g_str_has_prefix(*line, "retry=") &&
+                !g_str_has_prefix(*line, "retry_policy=") &&
                 !may_read(group->script.text, *line, strcspn(*line, "="))) {
                 lack(checks, path, *line);
             }

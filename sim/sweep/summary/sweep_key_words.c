@@ -73,6 +73,7 @@ static const struct {
     {"clients.mix", "mix of operations"},
     {"clients.config", "settings| of the clients"},
     {"clients.config.retry", "retry time| of the clients"},
+    {"clients.config.retry_policy", "retry policy| of the clients"},
     {"clients.config.size", "message size"},
     {"clients.config.batch", "messages in a batch"},
     {"clients.config.processing", "processing time of a message"},

@@ -97,7 +97,7 @@ slips() {
 slips <<'EOF'
 raft|network.links=delay 900ms|nodes, clients.0, faults.timed.0|no node became the leader
 raft|clients.0.start=5s|clients.0|the run ends before its `start`
-raft|clients.0.timeout=1ms|clients.0|tries another node before an answer can arrive
+raft|clients.0.timeout=1ms|clients.0|times out before an answer can arrive
 raft|clients.0.stop=1s|faults.timed.0|came after the clients' last request
 raft|clients.0.region=eu-central-1|clients.0.region|set nodes.regions
 raft|faults.timed.0.at=10ms|faults.timed.0|no node was the leader then

@@ -124,7 +124,7 @@ fi
 expect 1 "$seedbed" run advice.yaml --no-out --set nodes.config.key=harmful
 says 'harmful.*expected better or title'
 
-# The cause is named if clients give up before a round trip of 253 ms has ended.
+# The cause is named if clients give up before two round trips of 253 ms have ended.
 far() {
     verb=$1
     shift
@@ -132,8 +132,8 @@ far() {
         --set 'nodes.regions=[Frankfurt, Sydney]' --set 'duration=10 ms' \
         --set 'faults={}' --set 'expect={safety: false, may_idle: [nodes]}' "$@"
 }
-impatient='tries another node before an answer can arrive'
-far sweep --seeds 1..2 --vary clients.0.config.retry=250ms,100ms
+impatient='times out before an answer can arrive'
+far sweep --seeds 1..2 --vary clients.0.timeout=250ms,100ms
 says "$impatient"
 far run --set 'clients.0.timeout=400 ms'
 says "$impatient"

@@ -15,6 +15,7 @@
 #include <string.h>
 
 #include "nodes/broker/broker_packet.h"
+#include "nodes/client_pace.h"
 #include "nodes/frame.h"
 #include "nodes/leader_search.h"
 #include "nodes/packed.h"
@@ -26,9 +27,10 @@
 #define AGAIN_MS   20                    /* for a round of all nodes */
 #define CONNECT_MS 1000                  /* twice as much with TLS */
 #define FAILED_MS  100 /* a failed handshake or lookup is costly */
-/* A node that does not answer for this long may be cut off. A greeting or a
- * read then goes to another node, but a write waits until its time is over. */
-#define MUTE_MS 1000
+/* The first patience. A node that is silent for so long may be cut off. A
+ * greeting or a read then goes to another node, but a write waits until its time
+ * is over. */
+#define MUTE SIM_S
 /* A refused write is not sent again this late, or in the last quarter of a
  * shorter timeout. Its answer could miss the deadline, and a certain failure
  * would become an unknown outcome. */
@@ -47,6 +49,7 @@ struct KvClient {
     NodeId *nodes; /* at each server: at first its place in the list, then what
                     * it has said, or 0 if it has failed */
     LeaderSearch search;
+    ClientPace pace;
     DialAddress hint; /* the address that the search follows */
     NodeId hinted;    /* the node that is expected there */
     DialAddress dead; /* a hint that has failed in this round */
@@ -109,6 +112,18 @@ static int64_t
 now_ms(void)
 {
     return g_get_monotonic_time() / 1000;
+}
+
+static SimTime
+now_ns(void)
+{
+    return (SimTime)now_ms() * SIM_MS;
+}
+
+static int64_t
+patience_ms(const KvClient *client)
+{
+    return (int64_t)(client->pace.patience / SIM_MS);
 }
 
 const char *
@@ -253,7 +268,7 @@ kv_client_begin(KvClient *client, const KvQuestion *question)
     if (still_there(client)) {
         client->greeting = client->in_session && client->session == 0;
         client->phase = PHASE_SENDING;
-        client->until_ms = now_ms() + MUTE_MS;
+        client->until_ms = now_ms() + patience_ms(client);
     } else {
         dial(client);
     }
@@ -364,7 +379,7 @@ move(KvClient *client, KvAnswer *answer, bool *moved)
             note_failure(client);
         } else if (client->dial.established) {
             client->phase = PHASE_SENDING;
-            client->until_ms = now + MUTE_MS;
+            client->until_ms = now + patience_ms(client);
             *moved = true;
         } else if (now >= client->until_ms) {
             next_node(client, false);
@@ -381,6 +396,7 @@ move(KvClient *client, KvAnswer *answer, bool *moved)
     case PHASE_RECEIVING:
         if ((client->repeats || client->greeting) && now >= client->until_ms) {
             client->doubtful |= !client->greeting;
+            client_pace_silent(&client->pace, now_ns(), false);
             next_node(client, false);
             return KV_WAITING;
         }
@@ -568,7 +584,7 @@ say(KvClient *client, bool greeting)
     prepare(client);
     client->greeting = greeting;
     client->phase = PHASE_SENDING;
-    client->until_ms = now_ms() + MUTE_MS;
+    client->until_ms = now_ms() + patience_ms(client);
 }
 
 static KvOutcome
@@ -707,7 +723,15 @@ note_answer(KvClient *client, const Seedbed__Kv__Reply *reply)
 {
     const NodeId *at = kv_client_reached(client);
     NodeId node = reply->node, *listed = listed_node(client);
+    int64_t took = now_ms() - (client->until_ms - patience_ms(client));
 
+    client_pace_answered(&client->pace, now_ns(),
+                         (SimTime)MAX(took, 0) * SIM_MS);
+    if (reply->status == SEEDBED__KV__STATUS__NOT_LEADER) {
+        client_pace_redirected(&client->pace, now_ns(), reply->leader);
+    } else if (!client->greeting) {
+        client_pace_served(&client->pace, now_ns(), 1, client->doubtful);
+    }
     client->heard = true;
     client->search.found |=
         reply->status == SEEDBED__KV__STATUS__OK && !client->greeting;
@@ -812,6 +836,8 @@ kv_client_of(DialServers *servers, unsigned timeout_ms)
     }
     client->phase = PHASE_IDLE;
     client->timeout_ms = timeout_ms;
+    client_pace_init(&client->pace, RETRY_ADAPTIVE, MUTE,
+                     MAX(timeout_ms * SIM_MS, 2 * MUTE));
     client->reached = g_array_new(TRUE, FALSE, sizeof(NodeId));
     client->hello = g_byte_array_new();
     client->out = g_byte_array_new();

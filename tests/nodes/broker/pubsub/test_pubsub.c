@@ -78,7 +78,7 @@ attempt(void)
         now = MAX(now, pubsub_deadline(client, true));
         ck_assert(now != PUBSUB_NEVER);
     }
-    pubsub_opened(client);
+    pubsub_opened(client, now);
     EXPECT(BROKER_HELLO, .instance = client->instance,
            .round = client->metrics.attempts, .producer = client->producer);
     return now - before;
@@ -209,6 +209,24 @@ START_TEST(heartbeats)
     EQ(pubsub_deadline(client, false), 4 * SECOND);
     EQ(pubsub_step(client, 4 * SECOND - 1), PUBSUB_IDLE);
     EQ(pubsub_step(client, 4 * SECOND), PUBSUB_CLOSE);
+}
+END_TEST
+
+/* A stream that opens in 1.5 s leaves too little of the 2 s for WELCOME. */
+START_TEST(distant_broker)
+{
+    producer((PubsubProducerSettings){0});
+    for (uint64_t took = 100; took <= 1500; took += 1400) {
+        uint64_t began;
+
+        pubsub_closed(client, now, "cut");
+        began = now = pubsub_deadline(client, true);
+        EQ(pubsub_step(client, now), PUBSUB_OPEN);
+        now += took * PUBSUB_MS;
+        pubsub_opened(client, now);
+        EQ(pubsub_deadline(client, false) - began,
+           (took == 100 ? 2000 : 4500) * PUBSUB_MS);
+    }
 }
 END_TEST
 
@@ -616,6 +634,7 @@ main(void)
     tcase_add_test(t, heartbeats);
     tcase_add_test(t, hints_and_deletion);
     tcase_add_test(t, purge_is_sent_once);
+    tcase_add_test(t, distant_broker);
     tcase_add_test(t, silent_leader);
     tcase_add_test(t, explanation_lasts_one_round);
     tcase_add_test(t, named_producer_stops);

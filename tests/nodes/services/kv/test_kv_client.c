@@ -180,6 +180,48 @@ START_TEST(test_refused)
 }
 END_TEST
 
+/* Each answer takes 1.5 s, which is more than the first patience. The second
+ * read needs no second attempt. */
+START_TEST(test_slow_node)
+{
+    g_autofree char *text = g_strdup_printf("unix:%s", address.sun_path);
+    unsigned requests[2] = {0};
+    gint64 answer_at = G_MAXINT64;
+    int fd = -1;
+
+    kv_client_free(client);
+    client = kv_client_new(text, 5000, NULL);
+    for (uint8_t id = 1; id <= 2; id++) {
+        const uint8_t reply[] = {0, 0, 0, 4, 8, id, 48, 7};
+        KvAnswer answer;
+
+        kv_client_begin(
+            client,
+            &(KvQuestion){.operation = KV_GET, .key = "k", .key_size = 1});
+        while (kv_client_continue(client, &answer) == KV_WAITING) {
+            int next = accept(listener, NULL, NULL);
+
+            if (next >= 0 && fd >= 0) {
+                close(fd);
+            }
+            fd = next >= 0 ? next : fd;
+            if (fd >= 0 && take(fd, false, false)) {
+                answer_at = now_us + 1500000;
+                requests[id - 1]++;
+            } else if (now_us >= answer_at) {
+                answer_at = G_MAXINT64;
+                ck_assert_int_eq(send(fd, reply, 8, MSG_NOSIGNAL), 8);
+            }
+            now_us += 10000;
+        }
+        ck_assert_str_eq(kv_outcome_text(answer.outcome), "ok");
+    }
+    ck_assert_uint_eq(requests[0], 2);
+    ck_assert_uint_eq(requests[1], 1);
+    close(fd);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -191,6 +233,7 @@ main(void)
     tcase_add_checked_fixture(cases, set_up, tear_down);
     tcase_add_loop_test(cases, test_closed, 0, G_N_ELEMENTS(behaviours));
     tcase_add_loop_test(cases, test_refused, 0, 2);
+    tcase_add_test(cases, test_slow_node);
     suite_add_tcase(suite, cases);
     runner = srunner_create(suite);
     srunner_run_all(runner, CK_NORMAL);
