@@ -47,7 +47,7 @@ count_work(const Calibration *self, CalibrationLoad *load, GError **error)
     if (status == RUN_BAD_ARGUMENTS || status == RUN_INTERNAL) {
         return false;
     }
-    operations = (double)(self->operations ?: result.loaded
+    operations = (double)(load->operations ?: result.loaded
                               ?: run_metric(&result, METRIC(operations_ok)));
     if (status != RUN_PASS || operations == 0 || work->inputs == 0) {
         g_set_error(
@@ -92,6 +92,20 @@ descend(const Calibration *self, double *costs, unsigned fixed)
     }
 }
 
+/* Two sizes cannot tell a call from an input. But a server spends about a tenth
+ * of its time outside of calls, or more, and a batch does not save that. */
+static double
+least_input(const Calibration *self)
+{
+    double least = INFINITY;
+
+    for (unsigned i = 0; i < self->count; i++) {
+        least =
+            MIN(least, self->loads[i].live_ns / self->loads[i].counts[INPUT]);
+    }
+    return least / 10;
+}
+
 bool
 calibration_solve(Calibration *self, GError **error)
 {
@@ -107,7 +121,8 @@ calibration_solve(Calibration *self, GError **error)
             }
         }
         descend(self, costs, self->fits_call ? COSTS : CALL);
-        if (costs[INPUT] == 0) { /* this machine makes calls faster */
+        if (!self->fits_call && costs[INPUT] < least_input(self)) {
+            costs[INPUT] = least_input(self); /* the calls must be faster */
             descend(self, costs, INPUT);
         }
         self->costs =

@@ -11,6 +11,7 @@
 
 typedef struct CalibrationLoad {
     char **sets;         /* that make the scenario this load; owned */
+    uint64_t operations; /* of a run; 0: those that its clients state */
     double live_ns;      /* CPU time of an operation */
     double counts[3];    /* of an operation: inputs, bytes and calls */
     double simulated_ns; /* with the costs that were found */
@@ -18,10 +19,9 @@ typedef struct CalibrationLoad {
 
 typedef struct Calibration {
     RunOptions run;
-    unsigned group;      /* the index of the measured nodes */
-    const char *path;    /* of their keys, as in ScenarioGroup */
-    uint64_t operations; /* of a run; 0: those that its clients state */
-    bool fits_call;      /* the loads tell a call from an input */
+    unsigned group;   /* the index of the measured nodes */
+    const char *path; /* of their keys, as in ScenarioGroup */
+    bool fits_call;   /* the loads tell a call from an input */
     CalibrationLoad loads[CALIBRATION_LOADS_MAX];
     unsigned count;
     ScenarioCpu costs; /* the first estimate, and then the result */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Measures the CPU time of a built-in program under three loads. The node and
- * its clients take turns on one core. So the node always finds all requests
- * waiting, as at its highest rate, although the clients are slower. */
+ * a script take turns on one core. So the node always finds all requests
+ * waiting, as at its highest rate, although the script is slower. */
 #include "sim/cmd/calibration.h"
 
 #include <gio/gio.h>
@@ -16,39 +16,64 @@
 #define ROUNDS 3u
 
 typedef struct Load {
-    unsigned clients, users, size, count; /* each user makes `count` writes */
+    unsigned users, depth, size;
+    unsigned count; /* each user sends so many batches of `depth` writes */
 } Load;
 
 static const Load loads[] = {
-    {32, 1, 100, 600}, {32, 1, 8192, 150}, {4, 16, 100, 500}};
+    {32, 1, 100, 800}, {32, 1, 8192, 200}, {4, 16, 100, 600}};
 
+/* The modules kv and broker share one connection.
+ * So the script writes the fields of kv.proto and broker.proto itself. */
 static const char script[] =
-    "local value, tasks = ('x'):rep(config.size), {}\n"
-    "local module = require(config.module)\n"
-    "local writes = {\n"
-    "  kv = function(key) module.put(key, value) end,\n"
-    "  broker = function() module.publish('news', value) end,\n"
-    "  services = function(key)\n"
-    "    module.config.update{path = key, value = value}\n"
-    "  end}\n"
-    "sleep('500 ms')\n"
-    "for user = 1, config.users do\n"
-    "  local key = ('k%d_%d'):format(config.id or me.id, user)\n"
-    "  tasks[user] = spawn(function()\n"
-    "    if config.module == 'services' then\n"
-    "      module.config.define{path = key, value = '', updatable = true}\n"
+    "local value, services = ('x'):rep(config.size), require 'services'\n"
+    "local function varint(n)\n"
+    "  return n < 128 and string.char(n)\n"
+    "         or string.char(n & 127 | 128) .. varint(n >> 7)\n"
+    "end\n"
+    "local function text(field, bytes)\n"
+    "  return varint(field << 3 | 2) .. varint(#bytes) .. bytes\n"
+    "end\n"
+    "local function talk(hello, head, tail, confirms)\n"
+    "  local stream, asked = eventually('9 s', function()\n"
+    "    return connect(1, nil, 2)\n"
+    "  end), 0\n"
+    "  local function answer()\n"
+    "    return stream:read((('>I4'):unpack(assert(stream:read(4)))))\n"
+    "  end\n"
+    "  if hello then stream:write(('>s4'):pack(hello)) answer() end\n"
+    "  for _ = 1, config.count do\n"
+    "    local batch, open = {}, config.depth\n"
+    "    for i = 1, open do\n"
+    "      batch[i] = ('>s4'):pack(head .. varint(asked + i) .. tail)\n"
     "    end\n"
-    "    for _ = 1, config.count do writes[config.module](key) end\n"
-    "  end)\n"
-    "end\n";
-
-static const char *
-module_of(const char *program)
-{
-    return g_str_equal(program, "broker")     ? "broker"
-           : g_str_equal(program, "platform") ? "services"
-                                              : "kv";
-}
+    "    asked = asked + open\n"
+    "    stream:write(table.concat(batch))\n"
+    "    repeat open = open - confirms(answer()) until open == 0\n"
+    "  end\n"
+    "end\n"
+    "local works = {}\n"
+    "works['raft-kv'] = function(user)\n"
+    "  talk(nil, '\\8', '\\16\\1' .. text(3, 'k' .. user) .. text(4, value),\n"
+    "       function() return 1 end)\n"
+    "end\n"
+    "function works.broker(user)\n"
+    "  local id = varint(user)\n"
+    "  talk('\\8\\1\\56' .. id .. '\\152\\1' .. id, '\\8\\5\\16\\1\\24',\n"
+    "       text(32, 't') .. text(34, ('<s4'):pack(value)),\n"
+    "       function(bytes) return bytes:byte(2) == 6 and bytes:byte(4) or 0 "
+    "end)\n"
+    "end\n"
+    "function works.platform(user)\n"
+    "  local entry = {path = 'k' .. user, value = value}\n"
+    "  services.config.define{path = entry.path, value = '', updatable = "
+    "true}\n"
+    "  for _ = 2, config.count * config.depth do services.config.update(entry) "
+    "end\n"
+    "end\n"
+    "if config.program == 'raft-kv' then require('kv').put('ready', '') end\n"
+    "sleep('500 ms')\n"
+    "for user = 1, config.users do spawn(works[config.program], user) end\n";
 
 /* A batch process does not take the core from the one that wakes it. */
 static void
@@ -101,32 +126,6 @@ write_file(const char *folder, const char *name, const char *text,
     return g_file_set_contents(path, text, -1, error);
 }
 
-static bool
-run_clients(GSubprocessLauncher *launcher, const char *program,
-            const Load *load, unsigned port, GError **error)
-{
-    g_autofree char *self = g_file_read_link("/proc/self/exe", error);
-    g_autoptr(GPtrArray) all = g_ptr_array_new_with_free_func(g_object_unref);
-    bool good = self != NULL;
-
-    for (unsigned id = 1; good && id <= load->clients; id++) {
-        g_autofree char *words = g_strdup_printf(
-            "script load.lua --connect tcp:127.0.0.1:%u --duration 10min "
-            "--config id=%u --config module=%s --config users=%u "
-            "--config size=%u --config count=%u",
-            port, id, module_of(program), load->users, load->size, load->count);
-        GSubprocess *client = start(launcher, self, words, error);
-
-        if ((good = client != NULL)) {
-            g_ptr_array_add(all, client);
-        }
-    }
-    for (unsigned i = 0; good && i < all->len; i++) {
-        good = g_subprocess_wait_check(all->pdata[i], NULL, error);
-    }
-    return good;
-}
-
 /* Sets *@time to the CPU time of a write, in a new node. */
 static bool
 measure(const char *program, const Load *load, const char *folder, double *time,
@@ -143,10 +142,18 @@ measure(const char *program, const Load *load, const char *folder, double *time,
     g_autofree char *log = g_build_filename(folder, "log", NULL);
     g_autoptr(GSubprocessLauncher) launcher =
         g_subprocess_launcher_new(G_SUBPROCESS_FLAGS_STDOUT_SILENCE);
+    g_autofree char *self = g_file_read_link("/proc/self/exe", NULL);
+    g_autofree char *words = g_strdup_printf(
+        "script load.lua --connect tcp:127.0.0.1:%u --duration 2min "
+        "--config program=%s --config users=%u --config depth=%u "
+        "--config size=%u --config count=%u",
+        port, program, load->users, load->depth, load->size, load->count);
     g_autoptr(GSubprocess) node = NULL;
+    g_autoptr(GSubprocess) client = NULL;
     g_autofree char *said = NULL;
     struct timespec used = {};
     clockid_t clock;
+    pid_t pid;
     bool good;
 
     g_subprocess_launcher_set_cwd(launcher, folder);
@@ -158,10 +165,10 @@ measure(const char *program, const Load *load, const char *folder, double *time,
                        error))) {
         return false;
     }
-    good = run_clients(launcher, program, load, port, error);
-    if (clock_getcpuclockid(
-            (pid_t)strtol(g_subprocess_get_identifier(node) ?: "-1", NULL, 10),
-            &clock) == 0) {
+    pid = (pid_t)strtol(g_subprocess_get_identifier(node) ?: "-1", NULL, 10);
+    client = start(launcher, self, words, error);
+    good = client != NULL && g_subprocess_wait_check(client, NULL, error);
+    if (clock_getcpuclockid(pid, &clock) == 0) {
         (void)clock_gettime(clock, &used);
     }
     g_subprocess_force_exit(node);
@@ -173,7 +180,7 @@ measure(const char *program, const Load *load, const char *folder, double *time,
                        said);
     }
     *time = (1e9 * (double)used.tv_sec + (double)used.tv_nsec) /
-            (load->clients * load->users * load->count);
+            (load->users * load->depth * load->count);
     return good;
 }
 
@@ -193,7 +200,7 @@ calibration_live_measure(Calibration *self, const char *program,
                 write_file(folder, "load.lua", script, error);
 
     self->run.scenario = g_intern_string(path);
-    self->fits_call = true;
+    self->fits_call = !g_str_equal(program, "platform"); /* it has one stream */
     for (const Load *load = loads; good && load < loads + G_N_ELEMENTS(loads);
          load++) {
         CalibrationLoad *one = &self->loads[self->count++];
@@ -204,11 +211,13 @@ calibration_live_measure(Calibration *self, const char *program,
         }
         statistics_sort(times, ROUNDS);
         one->live_ns = times[ROUNDS / 2];
-        one->sets = g_new0(char *, 3);
-        one->sets[0] = g_strdup_printf(
-            "clients.0.config={module: %s, users: %u, size: %u, count: %u}",
-            module_of(program), load->users, load->size, load->count / 10);
-        one->sets[1] = g_strdup_printf("clients.0.count=%u", load->clients);
+        one->operations =
+            (uint64_t)load->users * load->depth * (load->count / 10);
+        one->sets = g_new0(char *, 2);
+        one->sets[0] = g_strdup_printf("clients.0.config={program: %s, users: "
+                                       "%u, depth: %u, size: %u, count: %u}",
+                                       program, load->users, load->depth,
+                                       load->size, load->count / 10);
     }
     return good;
 }

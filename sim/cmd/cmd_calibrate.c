@@ -140,6 +140,7 @@ cmd_calibrate(int argc, char **argv)
     g_autofree char *path = NULL;
     Calibration self = {.path = "nodes."};
     char *name, *folder = NULL;
+    uint64_t operations = 0;
     unsigned figure_count;
     int status;
     bool good;
@@ -153,7 +154,7 @@ cmd_calibrate(int argc, char **argv)
     }
     if (!command_run_options(&given, &self.run) ||
         !command_option_number(VERB, "--operations", count, 1, UINT32_MAX,
-                               &self.operations)) {
+                               &operations)) {
         return RUN_BAD_ARGUMENTS;
     }
     figure_count = figures != NULL ? g_strv_length(figures) : 0;
@@ -167,6 +168,9 @@ cmd_calibrate(int argc, char **argv)
     if (program == NULL) {
         self.run.scenario = path = catalogue_find(name);
         good = read_scenario(&self, group, key, figures, &error);
+        for (unsigned i = 0; i < self.count; i++) {
+            self.loads[i].operations = operations;
+        }
     } else if (g_strv_contains(programs, program)) {
         self.costs = *scenario_cpu_measured(program);
         good = (folder = scratch_new(&error)) != NULL &&

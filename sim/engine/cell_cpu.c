@@ -4,6 +4,7 @@
 #include "sim/engine/cell_cpu.h"
 
 #include "nodes/frame.h"
+#include "sim/engine/cell_private.h"
 #include "sim/engine/tcp.h"
 
 /* The slack is this part of a link's delay, so it hardly changes a latency. */
@@ -47,7 +48,7 @@ cell_cpu_foresee(const Cell *cell, const Event *event)
 }
 
 /* Returns the number of messages in @bytes if they are whole frames, or else
- * 1. Such a batch costs as much as the inputs that it saves. */
+ * 1. */
 static unsigned
 count_frames(Slice bytes)
 {
@@ -65,6 +66,17 @@ count_frames(Slice bytes)
         count++;
     }
     return at == bytes.size ? MAX(count, 1) : 1;
+}
+
+/* A batch of requests costs as much as the inputs that it saves. */
+static unsigned
+count_inputs(const Cell *cell, LinkId link, Slice bytes)
+{
+    unsigned requests = cell->carrier->has_kernel && (link & LINK_ACCEPTED)
+                            ? cell->world->kernels->count_requests(bytes)
+                            : 0;
+
+    return requests > 1 ? requests : count_frames(bytes);
 }
 
 void
@@ -92,7 +104,8 @@ cell_cpu_take(Cell *cell)
         cpu->step.calls += cell_cpu_mark(cpu->turn.read, link);
         if (link_is_stream(link)) {
             cpu->step.inputs =
-                cpu->continues ? 0 : count_frames(input->message.bytes);
+                cpu->continues ? 0
+                               : count_inputs(cell, link, input->message.bytes);
         }
         if (RARE(!cpu->serves) &&
             link_peer(link) > cell->world->scenario->node_count) {

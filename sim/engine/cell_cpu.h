@@ -14,8 +14,9 @@
 #define CELL_CPU_LINKS 1021u
 /* A write to a file also takes memory and a checksum. */
 #define CELL_CPU_FILE_BYTES 2u
-/* A sync wakes a thread, and waits for it. */
-#define CELL_CPU_SYNC_CALLS 2u
+/* The calls of a sync. A live host hands it to a thread, and waits for that. */
+#define CELL_CPU_SYNC_CALLS      2u
+#define CELL_CPU_LIVE_SYNC_CALLS 6u
 
 typedef struct CellTurn {
     SimTime began;
@@ -80,10 +81,11 @@ cell_cpu_write(CellCpu *cpu, size_t size)
 }
 
 static inline void
-cell_cpu_sync(CellCpu *cpu)
+cell_cpu_sync(CellCpu *cpu, bool has_kernel)
 {
     if (cpu != NULL) {
-        cpu->step.calls += CELL_CPU_SYNC_CALLS;
+        cpu->step.calls +=
+            has_kernel ? CELL_CPU_SYNC_CALLS : CELL_CPU_LIVE_SYNC_CALLS;
     }
 }
 

@@ -153,7 +153,7 @@ carry_out(Cell *cell, Effect *effect, uint64_t seq)
         change_disk(cell, effect);
         break;
     case EFFECT_SYNC:
-        cell_cpu_sync(cell->cpu);
+        cell_cpu_sync(cell->cpu, cell->carrier->has_kernel);
         cell_disk_start_sync(cell, effect, seq);
         break;
     case EFFECT_READ:

@@ -147,6 +147,8 @@ typedef struct CellKernelOps {
     /* A datagram arrives at a kernel whose processes do not run. Returns the
      * reason to drop it, or NULL. */
     const char *(*drops)(Cell *cell, Channel channel);
+    /* Returns how many whole requests of a known protocol @bytes have. */
+    unsigned (*count_requests)(Slice bytes);
 } CellKernelOps;
 
 #endif

@@ -5,9 +5,9 @@
 
 #include <glib.h>
 
-static const ScenarioCpu store = {700, 300, 1500};
-static const ScenarioCpu broker = {700, 300, 1500};
-static const ScenarioCpu platform = {700, 300, 1500};
+static const ScenarioCpu store = {760, 780, 5100};
+static const ScenarioCpu broker = {4050, 680, 4860};
+static const ScenarioCpu platform = {25000, 4000, 5100};
 
 const ScenarioCpu *
 scenario_cpu_measured(const char *program)

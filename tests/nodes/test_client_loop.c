@@ -110,8 +110,11 @@ static const Row rows[] = {
     {"interval=10 ms", "ooo", "dr", "944: 943 0 0"},
     {"interval=10 ms", "ooo", "d", "973: 970 1 1"},
     /* No request is sent with enough time left to outlast the patience. */
-    {"interval=1 ms, retry=900 ms, retry_policy=fixed", "ssa", "",
-     "9925: 8955 0 970"},
+    {"interval=400 us, stop=5 s, retry=1 s, retry_policy=fixed", "ass", "",
+     "12330: 4731 2476 5123"},
+    /* A stream has half of the time-out to open. */
+    {"think=10 ms, retry=900 ms, retry_policy=fixed", "cca", "",
+     "790: 790 0 0"},
 };
 
 /* An event that will reach the client. */

@@ -14,6 +14,7 @@
  *   b  the node is busy, and so many calls wait
  *   s  the patience runs out; S: at a node that seems slow
  *   l  the client leaves          w  calls wait at the node
+ *   E  the client has nothing to send
  * These print a decision:
  *   P  the patience in ms         Z  the pause in ms
  *   R  the room for 1000 requests of this size; F: for one request */
@@ -58,6 +59,8 @@ static const struct {
     {"datagrams have no window at first", 0, 1000, "R100", "all"},
     {"a stream's first window", 0, 1000, "c1 R1024 c1 R99999 c1 R1",
      "16 4 all"},
+    {"tiny requests count as 16 bytes", 0, 1000, "c1 o100 R1", "924"},
+    {"it starts with the first request", 0, 1000, "c1 E R1024", "16"},
     {"open requests fill it", 0, 1000, "c1 o10 R1024 o20 R1024", "6 0"},
     {"it grows quickly", 0, 1000, "c1 R1024 o9 a1 R1024", "16 10"},
     {"it ends when nothing waits", 0, 1000, "c1 F1024 R1024 a1 F1024 R1024",
@@ -125,6 +128,9 @@ happen(Client *client, char letter, unsigned number)
         break;
     case 'l':
         client_pace_left(pace);
+        break;
+    case 'E':
+        (void)client_pace_admit(pace, client->open, 0, 0);
         break;
     case 'w':
         pace->waits = true;

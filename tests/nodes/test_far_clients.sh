@@ -39,7 +39,8 @@ policies() {
 policies raft-counter 'program: counter'
 policies raft-kv "$script"
 far 254 raft-kv 'config: {retry_policy: often}' 1
-complains 'retry_policy: found "often"'
+grep -q 'retry_policy: found "often", expected one of adaptive, fixed, none' "$folder/stderr" ||
+    fail "the policies are not listed"
 
 # A script's write outlives a paused leader, unless it has only one attempt.
 cat >"$folder/pause.yaml" <<'EOF'

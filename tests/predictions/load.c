@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* load SERVER IP CONNECTIONS DEPTH BYTES OPERATIONS [PID]
  *
- * Writes values of BYTES to a server on port 7000 as fast as it answers, with
+ * Writes values of BYTES to a server on port 46002 as fast as it answers, with
  * DEPTH requests open on each connection. It is the same program for a live and
  * a simulated server. It prints the operations a second after a warm-up. With
  * the server's PID it polls, ends after a second, and also prints the server's
@@ -196,7 +196,7 @@ receive(Link *link)
 static bool
 dial(Link *link, const char *ip, int id)
 {
-    struct sockaddr_in to = {AF_INET, htons(7000), {inet_addr(ip)}, {}};
+    struct sockaddr_in to = {AF_INET, htons(46002), {inet_addr(ip)}, {}};
     long count = 0;
 
     *link = (Link){.fd = socket(AF_INET, SOCK_STREAM, 0), .id = id};

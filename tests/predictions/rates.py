@@ -22,10 +22,10 @@ from typing import NamedTuple
 
 SEEDBED, LOAD = Path("seedbed").resolve(), Path("tests/predictions/load").resolve()
 COMMANDS = {
-    "redis": "redis-server --bind $IP --port 7000 --protected-mode no --save ''",
-    "nats": f"{shutil.which('nats-server', path=os.defpath + ':/usr/sbin')} -a $IP -p 7000",
-    "etcd": "etcd --data-dir data --listen-client-urls http://$IP:7000"
-            " --advertise-client-urls http://$IP:7000"}
+    "redis": "redis-server --bind $IP --port 46002 --protected-mode no --save ''",
+    "nats": f"{shutil.which('nats-server', path=os.defpath + ':/usr/sbin')} -a $IP -p 46002",
+    "etcd": "etcd --data-dir data --listen-client-urls http://$IP:46002"
+            " --advertise-client-urls http://$IP:46002"}
 SERVERS = ["raft-kv", "broker", *COMMANDS]
 SIZES = [100, 8192]  # of the user's load test
 MEMORY = "/dev/shm"
@@ -73,7 +73,7 @@ def live(work: Work) -> tuple[float, float]:
     with tempfile.TemporaryDirectory(dir=MEMORY) as folder:
         Path(folder, "node.conf").write_text(
             f"self = 1\nprogram = {work.server}\ndata = data\nfounding = auto\n"
-            "founding_wait = 0 s\nbusy_poll = 0\nlisten.clients = tcp:127.0.0.1:7000\n"
+            "founding_wait = 0 s\nbusy_poll = 0\nlisten.clients = tcp:127.0.0.1:46002\n"
             + "config.durable = yes\n" * (work.server == "broker"))
         node = os.environ.get("SEEDBED_NODE", f"{SEEDBED}-node")
         command = COMMANDS.get(work.server, f"{node} --config node.conf")

@@ -17,8 +17,6 @@ nodes:
 network:
   links: "delay 1ms 500us loss 0.1%"
 
-# `retry` has to be longer than any round trip. Otherwise the clients give up each
-# connection to a leader in the other region before it is open.
 clients:
   - count: 2
     think: "20 ms"

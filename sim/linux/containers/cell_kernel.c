@@ -8,6 +8,7 @@
 #include "sim/engine/tcp.h"
 #include "sim/linux/containers/containers.h"
 #include "sim/linux/kernel/mailbox.h"
+#include "sim/linux/requests/conversation.h"
 
 /* All other inputs wait for the signal, so that the program takes no step after
  * the fault. */
@@ -109,5 +110,22 @@ drops(Cell *cell, Channel channel)
                                                                  : "node down";
 }
 
-const CellKernelOps cell_kernel_ops = {send_signal, renew,       on_signal,
-                                       on_halt,     count_input, drops};
+static void
+add_request(void *count, bool, const ReaderMessage *)
+{
+    ++*(unsigned *)count;
+}
+
+static unsigned
+count_requests(Slice bytes)
+{
+    unsigned count = 0;
+    Conversation *conversation = conversation_new(add_request, &count);
+
+    conversation_feed(conversation, false, bytes);
+    conversation_free(conversation);
+    return count;
+}
+
+const CellKernelOps cell_kernel_ops = {
+    send_signal, renew, on_signal, on_halt, count_input, drops, count_requests};

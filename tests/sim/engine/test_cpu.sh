@@ -67,6 +67,13 @@ if command -v redis-server >/dev/null; then
     expect 0 "$seedbed" run free.yaml --no-out --set 'expect.criteria=[throughput >= 500/s]'
     expect 0 "$seedbed" run free.yaml --no-out --set nodes.cpu.input=10us
     expect 0 "$seedbed" run free.yaml --no-out --set nodes.service_time=10us
+    # Ten commands in one write cost ten inputs.
+    expect 0 "$seedbed" run free.yaml --no-out --set nodes.cpu.input=1ms \
+        --set 'expect.criteria=[took_ns >= 10 ms, took_ns <= 11 ms]' --set 'clients.0.script=|
+      local redis, began = tcp.connect("n1:6379"), now()
+      redis:write(("*1\r\n$4\r\nPING\r\n"):rep(10))
+      redis:read(70)
+      metric("took_ns", now() - began)'
 fi
 cat >ask.yaml <<'END'
 duration: 100 ms
@@ -100,7 +107,7 @@ serves 1450 1600 "$costs" --set clients.0.config.size=8192
 sed -i 's/time: 300 ms/time: 5 ms/' s.yaml
 # A server may be faster than the usual calls.
 expect 0 "$seedbed" calibrate s.yaml --cpu 100B=2us --cpu 8KiB=3us
-says 'input: 0 ns'
+says 'input: [12].. ns'
 expect 2 "$seedbed" calibrate s.yaml --cpu 100B=200us --cpu 8KiB=50us
 grep -q 'no costs fit' stderr || fail "$(cat stderr)"
 while IFS='|' read -r options complaint; do
