@@ -21,7 +21,7 @@ typedef struct Load {
 } Load;
 
 static const Load loads[] = {
-    {32, 1, 100, 800}, {32, 1, 8192, 200}, {4, 16, 100, 600}};
+    {32, 1, 100, 800}, {32, 1, 8192, 200}, {4, 100, 100, 150}};
 
 /* The modules kv and broker share one connection.
  * So the script writes the fields of kv.proto and broker.proto itself. */
@@ -45,7 +45,7 @@ static const char script[] =
     "  for _ = 1, config.count do\n"
     "    local batch, open = {}, config.depth\n"
     "    for i = 1, open do\n"
-    "      batch[i] = ('>s4'):pack(head .. varint(asked + i) .. tail)\n"
+    "      batch[i] = ('>s4'):pack(head .. varint(asked + i) .. tail())\n"
     "    end\n"
     "    asked = asked + open\n"
     "    stream:write(table.concat(batch))\n"
@@ -53,23 +53,27 @@ static const char script[] =
     "  end\n"
     "end\n"
     "local works = {}\n"
-    "works['raft-kv'] = function(user)\n"
-    "  talk(nil, '\\8', '\\16\\1' .. text(3, 'k' .. user) .. text(4, value),\n"
-    "       function() return 1 end)\n"
+    "works['raft-kv'] = function()\n"
+    "  talk(nil, '\\8', function()\n"
+    "    return '\\16\\1' .. text(3, 'k' .. math.random(1000))\n"
+    "           .. text(4, value)\n"
+    "  end, function() return 1 end)\n"
     "end\n"
     "function works.broker(user)\n"
     "  local id = varint(user)\n"
-    "  talk('\\8\\1\\56' .. id .. '\\152\\1' .. id, '\\8\\5\\16\\1\\24',\n"
-    "       text(32, 't') .. text(34, ('<s4'):pack(value)),\n"
-    "       function(bytes) return bytes:byte(2) == 6 and bytes:byte(4) or 0 "
-    "end)\n"
+    "  local hello = '\\8\\1\\56' .. id .. '\\152\\1' .. id\n"
+    "  talk(hello, '\\8\\5\\16\\1\\24', function()\n"
+    "    return text(32, 't') .. text(34, ('<s4'):pack(value))\n"
+    "  end, function(bytes)\n"
+    "    return bytes:byte(2) == 6 and bytes:byte(4) or 0\n"
+    "  end)\n"
     "end\n"
     "function works.platform(user)\n"
-    "  local entry = {path = 'k' .. user, value = value}\n"
-    "  services.config.define{path = entry.path, value = '', updatable = "
-    "true}\n"
-    "  for _ = 2, config.count * config.depth do services.config.update(entry) "
-    "end\n"
+    "  local entry = {path = 'k' .. user, value = value, updatable = true}\n"
+    "  services.config.define(entry)\n"
+    "  for _ = 2, config.count * config.depth do\n"
+    "    services.config.update{path = entry.path, value = value}\n"
+    "  end\n"
     "end\n"
     "if config.program == 'raft-kv' then require('kv').put('ready', '') end\n"
     "sleep('500 ms')\n"

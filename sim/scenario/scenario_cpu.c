@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The figures are from `seedbed calibrate --program`. Their machine and method
- * are in docs/evidence/validation.md. */
+ * are in tests/predictions/README.md. */
 #include "sim/scenario/scenario_cpu.h"
 
 #include <glib.h>
 
-static const ScenarioCpu store = {760, 780, 5100};
-static const ScenarioCpu broker = {4050, 680, 4860};
-static const ScenarioCpu platform = {25000, 4000, 5100};
+static const ScenarioCpu store = {2600, 990, 4500};
+static const ScenarioCpu broker = {3800, 680, 4550};
+static const ScenarioCpu platform = {22000, 4300, 4500};
 
 const ScenarioCpu *
 scenario_cpu_measured(const char *program)

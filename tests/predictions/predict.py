@@ -20,7 +20,7 @@ HERE = Path(__file__).resolve().parent
 STORED = HERE / "live.txt"
 DURATION, TIMEOUT = "10min", "30s"
 SETTINGS = {"cluster": {"run_tasks": "on"}, "broker": {"durable": "yes"}}
-NOT_FOR_SCRIPT = {"clients", "datagrams", "disk", "downlink"}  # settings of the scenario
+NOT_FOR_SCRIPT = {"clients", "disk", "downlink"}  # settings of the scenario
 FIO = ("fio --name=sync --rw=write --bs=4k --size=1g --runtime=10 --fdatasync=1 "
        "--thinktime=2ms --fallocate=none --unlink=1")
 DISK = threading.Lock()  # one round at a time uses the real disk
@@ -99,7 +99,6 @@ end_when: [clients]
 nodes: {{count: {self.count}, program: {self.program}{uplink}, config: {json.dumps(self.nodes)}}}
 network:
   links: delay {self.delay.replace(",", " ")}{loss}
-  stream: {{datagrams: {self.client.get("datagrams", "false")}}}
 disk: {{sync: 20 us, jitter: 0}} # tmpfs
 clients:
   - {{script_file: client.lua, timeout: {TIMEOUT}{uplink}, config: {json.dumps(config)}}}

@@ -70,7 +70,7 @@ if command -v redis-server >/dev/null; then
     # Ten commands in one write cost ten inputs.
     expect 0 "$seedbed" run free.yaml --no-out --set nodes.cpu.input=1ms \
         --set 'expect.criteria=[took_ns >= 10 ms, took_ns <= 11 ms]' --set 'clients.0.script=|
-      local redis, began = tcp.connect("n1:6379"), now()
+      local redis, began = connect("n1:6379"), now()
       redis:write(("*1\r\n$4\r\nPING\r\n"):rep(10))
       redis:read(70)
       metric("took_ns", now() - began)'
