@@ -27,26 +27,6 @@ cell_cpu_new(const Scenario *scenario, const ScenarioGroup *group)
     return cpu;
 }
 
-SimTime
-cell_cpu_foresee(const Cell *cell, const Event *event)
-{
-    const ScenarioCpu *costs = &cell->cpu->costs;
-    const Chunk *chunk = event->kind == EVENT_CHUNK ? event->data : NULL;
-    const Bytes *bytes = chunk != NULL                   ? chunk->bytes
-                         : event->kind == EVENT_DATAGRAM ? event->data
-                                                         : NULL;
-    CpuWork work = {.inputs = chunk == NULL || !chunk->continues};
-
-    if (bytes == NULL && cell->carrier->has_kernel) {
-        return 0;
-    }
-    if (event_at(event) >= cell->cpu_free_at) {
-        work.calls = bytes != NULL ? 2 : 1;
-    }
-    work.bytes = bytes != NULL ? bytes->size : 0;
-    return scenario_cpu_time(costs, work);
-}
-
 /* Returns the number of messages in @bytes if they are whole frames, or else
  * 1. */
 static unsigned
@@ -77,6 +57,32 @@ count_inputs(const Cell *cell, LinkId link, Slice bytes)
                             : 0;
 
     return requests > 1 ? requests : count_frames(bytes);
+}
+
+SimTime
+cell_cpu_foresee(const Cell *cell, const Event *event)
+{
+    const ScenarioCpu *costs = &cell->cpu->costs;
+    const Chunk *chunk = event->kind == EVENT_CHUNK ? event->data : NULL;
+    const Bytes *bytes = chunk != NULL                   ? chunk->bytes
+                         : event->kind == EVENT_DATAGRAM ? event->data
+                                                         : NULL;
+    CpuWork work = {.inputs = 1};
+
+    if (bytes == NULL && cell->carrier->has_kernel) {
+        return 0;
+    }
+    if (event_at(event) >= cell->cpu_free_at) {
+        work.calls = bytes != NULL ? 2 : 1;
+    }
+    if (chunk != NULL && bytes != NULL) {
+        work.inputs = chunk->continues
+                          ? 0
+                          : count_inputs(cell, chunk->link,
+                                         slice_of(bytes->data, bytes->size));
+    }
+    work.bytes = bytes != NULL ? bytes->size : 0;
+    return scenario_cpu_time(costs, work);
 }
 
 void

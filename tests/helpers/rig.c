@@ -288,6 +288,7 @@ rig_new(const char *scenario, const char *plan, uint64_t seed, RigStep step_of)
     ck_assert_msg(error == NULL, "%s", error != NULL ? error->message : "");
     g_free(rig->scenario->groups->program);
     rig->scenario->groups->program = g_strdup("./rig"); /* a user's program */
+    rig->scenario->groups->cpu = (ScenarioCpu){};
     rig->plan = plan_parse(plan, strlen(plan), "plan", &error);
     ck_assert_msg(error == NULL, "%s", error != NULL ? error->message : "");
     rig->queue = queue_new();

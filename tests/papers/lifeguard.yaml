@@ -14,6 +14,7 @@ nodes:
     health_max: "8"
 network:
   links: "delay 100us 50us"
+  stream: {datagrams: false} # UDP, as in the paper
 faults:
   timed:
     - {at: "15 s", kind: block, nodes: "random:1", for: "32768 ms"}

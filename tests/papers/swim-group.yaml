@@ -26,3 +26,4 @@ nodes:
     buddy: off
 network:
   links: "delay 200us 100us"
+  stream: {datagrams: false} # UDP, as in the paper

@@ -35,7 +35,7 @@ class Case:
          figures, work, *settings) = row.split()
         assert self.delay.endswith("ms") and self.loss.endswith("%"), row
         self.group, self.figures = group, figures.split(",")
-        self.client = {"work": work, "retry": "10s"}
+        self.client = {"work": work}
         self.nodes = {} if self.program == "swim" else {"election_timeout": "1..2s"}
         self.nodes |= SETTINGS.get(self.program, {})
         for key, value in (setting.split("=") for setting in settings):

@@ -35,8 +35,8 @@ grep -qx cross_region_bytes free-*
 # FILE VALUE: a scenario in which a script sets these metrics beside a broker.
 scenario() {
     echo "{duration: 2 s, nodes: {count: 3, program: broker, regions: [Frankfurt, Dublin]},
-        clients: [{program: producer, config: {topics: a}}, {program: consumer, config: {topics: a}},
-        {script: '$(sed "s/.*/metric(\"&\", $2)/" "$1" | xargs -d '\n')'}]}" >s.yaml
+        clients: [{program: producer, region: Dublin, config: {topics: a}},
+        {program: consumer, region: Dublin, config: {topics: a}}, {region: Dublin, script: '$(sed "s/.*/metric(\"&\", $2)/" "$1" | xargs -d '\n')'}]}" >s.yaml
 }
 
 for names in free-*; do

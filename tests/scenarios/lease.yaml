@@ -15,6 +15,7 @@ nodes:
 
 network:
   links: "delay 2ms 1ms"
+  stream: {datagrams: false}
 
 clients:
   - {count: 2, rate: "20/s"}

@@ -11,6 +11,7 @@ nodes:
 
 network:
   links: "delay 10ms 8ms"
+  stream: {datagrams: false}
 
 clients:
   - {count: 4, rate: "60/s", keys: 40, start: "1 s"}

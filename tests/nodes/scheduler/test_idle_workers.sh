@@ -16,7 +16,7 @@ passes() {
 # If each entry went to each worker at once, there would be 115,000 inputs and
 # 26,000 syncs.
 cheap='tasks-completed >= 50, node_inputs <= 50000, disk_syncs <= 11000'
-passes "$cheap, task-wait.max <= 20 ms"
+passes "$cheap, task-wait.max <= 20 ms" --set clients.0.stop=14900ms
 
 # The leader sends a batch before it drops the entries. Snapshots in their place
 # would take more bytes.

@@ -24,7 +24,7 @@ for i = 1, math.huge do
 end
 END
 recovers 6s --set nodes.program=platform \
-    --set "clients=[{count: 4, start: 1s, timeout: 1s, background: true, script_file: $folder/calls.lua}]"
+    --set "clients=[{count: 4, start: 1s, timeout: 1s, background: true, config: {retry_policy: fixed}, script_file: $folder/calls.lua}]"
 
 # Links that are slower than an election timeout are no backlog, except with a fixed limit.
 expect 0 "$seedbed" sweep "$scenarios/raft-long-links.yaml" --no-out --seeds 1..15 --jobs 1

@@ -299,7 +299,7 @@ replay=$(sed -n 's/^  replay  *//p' stdout)
 expect 0 $replay
 says '^the same: PASS'
 expect 0 "$seedbed" run "$steady" --no-out --set 'duration=5 s' \
-    --set 'network.links=delay 1ms duplicate 5%'
+    --set 'network.links=delay 1ms duplicate 5%' --set network.stream.datagrams=false
 says '^  messages .* dropped, [1-9][0-9]* duplicated$'
 says '^  elections +1, highest term'
 says '^  clients +[1-9][0-9]* ok'

@@ -10,7 +10,7 @@
 #define SCENARIO                                                               \
     "title: one host\n"                                                        \
     "duration: 1 s\n"                                                          \
-    "nodes: {count: 2}\n"                                                      \
+    "nodes: {count: 2, cpu: {input: 0, byte: 0, call: 0}}\n"                   \
     "network: {links: \"delay 10ms\"}\n"                                       \
     "disk: {sync: 2 ms, read: 1 ms}\n"
 

@@ -12,7 +12,7 @@ static const char yaml[] =
     "  groups: [{name: a, count: 2}, {name: b, count: 3}]\n"
     "  regions: [eu-central-1, us-east-1, eu-central-1, us-east-1, "
     "ap-south-1]\n"
-    "clients: [{name: c, count: 2}]\n";
+    "clients: [{name: c, count: 2, region: none}]\n";
 
 static const struct {
     const char *text;

@@ -118,7 +118,7 @@ START_TEST(regions_add_half_of_the_round_trip)
     GError *error = NULL;
     static const char text[] =
         "nodes: {count: 3, regions: [eu-central-1, eu-central-1, us-east-1]}\n"
-        "clients: [{count: 1}, {count: 1, region: us-east-1}]\n"
+        "clients: [{count: 1, region: none}, {count: 1, region: us-east-1}]\n"
         "network: {links: delay 1ms}\n";
 
     scenario =

@@ -125,8 +125,8 @@ static const struct {
      "letters, digits, - _ and . that does not begin with - or ."},
     {"title: \"two\\nlines\"\n", NULL,
      "x.yaml:1:8: title: found \"two\\nlines\", expected text of one line"},
-    {"network:\n  links: delay 10\n", NULL,
-     "x.yaml:2:10: network.links: delay: found '10', expected a time with ns, "
+    {"network:\n  links: delay 1h\n", NULL,
+     "x.yaml:2:10: network.links: delay: found '1h', expected a time with ns, "
      "us, ms, s or min, such as 100ms, whole nanoseconds below 52 days"},
     {"network:\n  links: delai 10ms\n", NULL,
      "x.yaml:2:10: network.links: found 'delai', expected one of delay, loss, "

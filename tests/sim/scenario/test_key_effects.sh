@@ -43,9 +43,11 @@ while read -r key value; do
     network.floor) value='1 ms' ;;
     disk.size) value='1 KiB' ;;
     network.stream.buffer | network.stream.read) value='1 B' ;;
-    clients.0.on) continue ;;
+    clients.0.on | nodes.inbox | network.stream.datagrams) continue ;; # see their own tests
+    nodes.regions | network.regions) sed -i 's/{rate/{region: none, rate/' bare.yaml ;;
     esac
     try "$key" "$value"
+    sed -i 's/region: none, //' bare.yaml
 done <table
 
 outcome --set network.links=x

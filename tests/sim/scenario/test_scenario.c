@@ -153,7 +153,9 @@ START_TEST(set_reaches_every_key)
     g_autofree char *path = g_strdup_printf(
         "%s/tests/scenarios/raft-partition.yaml", SEEDBED_SOURCEDIR);
     GError *error = NULL;
-    Scenario *scenario = scenario_load(path, &overrides[_i].set, 1, 1, &error);
+    const char *sets[] = {"clients.0.on=n1", overrides[_i].set};
+    bool far = g_str_has_prefix(sets[1], "network.regions");
+    Scenario *scenario = scenario_load(path, sets + !far, 1 + far, 1, &error);
     g_autofree char *text = NULL;
 
     ck_assert_msg(scenario != NULL, "%s: %s", overrides[_i].set,

@@ -32,7 +32,7 @@ static const struct {
      "loss 0.5% corrupt 1% delay 9ms 0"},
     {"network.rules.2.netem.delay=9 ms",
      {"network", "rules", "2", "netem", "choose", "1"},
-     "delay 9 ms 1 ms"},
+     "delay 9 ms 1ms"},
     {"network.links.loss=gemodel 1% 10%",
      {"network", "links"},
      "delay 2ms 1ms 25% distribution pareto corrupt 1% loss gemodel 1% 10%"},

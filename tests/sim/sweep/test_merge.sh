@@ -60,7 +60,9 @@ says "^  merged      2 parts and the folder's own runs: "
 says_not '^  (overlap|gap) '
 is_whole filled
 expect 1 eval "$command"
-is_whole most
+same most sums
+# A resumed sweep keeps its examples, so only the rows of the runs are the same.
+[ "$(runs most | sed -n 1,60p)" = "$(head -n 60 whole.runs)" ] || fail "most has other runs"
 
 # The rest needs only runs that pass.
 expect 0 "$seedbed" merge ab a b --junit ab/junit.xml
