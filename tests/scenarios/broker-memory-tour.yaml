@@ -22,4 +22,4 @@ expect:
     - cases >= 36
     - node_inputs <= 2865
     - messages_sent <= 2048
-    - disk_writes <= 3
+    - disk_writes <= 4

@@ -12,6 +12,7 @@ nodes:
 
 network:
   links: "delay 2ms 1ms"
+  stream: {datagrams: false}
 
 disk:
   sync: "10 ms"

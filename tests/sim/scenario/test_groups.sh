@@ -21,11 +21,12 @@ cat >raft.yaml <<END
 duration: 3 s
 nodes:
   config: {heartbeat: 20 ms}
+  regions: [none]
   groups:
     - {name: slow, count: 2, disk: {sync: 5 ms}, regions: [eu-west-1]}
     - {name: fast, count: 1, isolation: process, config: {heartbeat: 30 ms}}
     - {name: log, count: 3, program: echo, outside: true}
-clients: [{name: writers, count: 2, rate: 20/s}]
+clients: [{name: writers, count: 2, rate: 20/s, region: none}]
 faults:
   budget: quorum
   stop: 1 s
