@@ -112,6 +112,17 @@ static void
 check_netem(const KeyWarning *self, const char *key, const NetemConfig *netem,
             uint32_t words)
 {
+    const Scenario *scenario = self->scenario;
+
+    if ((netem->words & (NETEM_DUPLICATE | NETEM_REORDER | NETEM_CORRUPT)) &&
+        !scenario->datagrams_asked &&
+        scenario_cpu_measured(scenario->groups->program) != NULL &&
+        !g_str_equal(scenario->groups->program, "echo")) {
+        warn(self, key,
+             "doubles, reorders or damages packets, but TCP hides that from "
+             "built-in nodes; to test them, set network.stream.datagrams: "
+             "false");
+    }
     if (netem->mtu > 0 && !netem->mtu_drop && !(words & NETEM_LOSS) &&
         (!(words & (NETEM_DELAY | NETEM_RATE)) ||
          never(self, METRIC(streams_opened)))) {

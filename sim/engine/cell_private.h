@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Shared by the files of a cell. cell.c takes events and steps the program,
  * cell_effects.c carries out its effects, cell_disk.c waits for its disk,
- * cell_cpu.c counts its work, cell_link.c has its links, cell_life.c handles crashes and other faults,
- * cell_output.c keeps results until all observers have seen them, cell_ahead.c
- * hands over several inputs at once. */
+ * cell_cpu.c counts its work, cell_link.c has its links, cell_life.c handles
+ * crashes and other faults, cell_output.c keeps results until all observers
+ * have seen them, cell_ahead.c hands over several inputs at once. */
 #ifndef SEEDBED_CELL_PRIVATE_H
 #define SEEDBED_CELL_PRIVATE_H
 

@@ -74,6 +74,13 @@ tcp_datagram_send(Cell *cell, CellLink *way, CellHeld datagram)
     bool as_live = cell_sends_as_live(cell, datagram.channel), waits;
     Chunk *chunk;
 
+    /* The connection has so far only kept the order of single packets. */
+    if (end == NULL && as_live && way->ordered_at != 0 && !way->uses_tcp &&
+        has_connection(cell, &datagram) &&
+        cell_link_check(cell, peer, way) != PARTITION_CUT) {
+        end = tcp_add(cell, link, datagram.seq);
+        end->board.acked_at = MIN(way->ordered_at, cell->now);
+    }
     if (end != NULL && as_live) {
         probe_idle(cell, way, end);
     }
@@ -93,7 +100,7 @@ tcp_datagram_send(Cell *cell, CellLink *way, CellHeld datagram)
                    &(Chunk){.channel = datagram.channel,
                             .message = (uint64_t)cell->id << 40 | datagram.seq,
                             .bytes = datagram.bytes},
-                   FATE_NO_CONNECTION, 0);
+                   FATE_NO_CONNECTION, way->link.config->words & NETEM_LOSS);
         bytes_unref(datagram.bytes);
         return true;
     }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* When an end of a flow acknowledges late, tries again, or gives up. The rules are those
- * of RFC 6298 and tcp(7), with the defaults of Linux. */
+/* When an end of a flow acknowledges late, tries again, or gives up. The rules
+ * are those of RFC 6298 and tcp(7), with the defaults of Linux. */
 #include "sim/linux/containers/tcp_flow.h"
 
 #define ACK_WAIT        (925 * SIM_S) /* tcp_retries2 */

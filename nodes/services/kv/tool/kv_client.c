@@ -28,8 +28,8 @@
 #define CONNECT_MS 1000                  /* twice as much with TLS */
 #define FAILED_MS  100 /* a failed handshake or lookup is costly */
 /* The first patience. A node that is silent for so long may be cut off. A
- * greeting or a read then goes to another node, but a write waits until its time
- * is over. */
+ * greeting or a read then goes to another node, but a write waits until its
+ * time is over. */
 #define MUTE SIM_S
 /* A refused write is not sent again this late, or in the last quarter of a
  * shorter timeout. Its answer could miss the deadline, and a certain failure

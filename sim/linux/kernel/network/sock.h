@@ -227,7 +227,7 @@ struct Sock {
     PortsStatus status;  /* the latest of `link` */
     SimTime status_expires;
     Sock *deferred_by; /* the listener that hides it until bytes come */
-    /* Ends that wait, sends `corked`, or connects again after a full backlog. */
+    /* Ends that wait, sends `corked`, or connects after a full backlog. */
     ThreadAlarm retry;
     unsigned retries;
     SimTime retries_end;
