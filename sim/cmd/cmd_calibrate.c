@@ -166,7 +166,8 @@ cmd_calibrate(int argc, char **argv)
         return RUN_BAD_ARGUMENTS;
     }
     if (program == NULL) {
-        self.run.scenario = path = catalogue_find(name);
+        path = catalogue_find(name);
+        self.run.scenario = path;
         good = read_scenario(&self, group, key, figures, &error);
         for (unsigned i = 0; i < self.count; i++) {
             self.loads[i].operations = operations;

@@ -75,7 +75,7 @@ says 'tasks-swarm: task-answer[ :]'
 # A snapshot is compared when it is written: its indexes, and the rest of the state.
 # It must come before the damage can crash a node.
 SCENARIOS=$folder/random-calls.yaml
-sed 's/snapshot_trailing: 5/&, snapshot_threshold: 20/' "$scenarios/platform/random-calls.yaml" >"$SCENARIOS"
+sed 's/snapshot_trailing: 5/&, snapshot_threshold: 20/; s/duration = "10 s"/&, services = "config"/' "$scenarios/platform/random-calls.yaml" >"$SCENARIOS"
 cat >"$folder/list" <<'END'
 nodes/tables/tables.c: {without same = tables->entry->len == tables->other->len && memcmp(tables->entry->str, tables->other->str, tables->entry->len) == 0;}
 nodes/declared/machine.c: {without state->wall = GUINT64_FROM_LE(head[1]);}

@@ -90,7 +90,8 @@ def live(work: Work) -> tuple[float, float]:
 
 def with_scenario(work: Work, call: int, verb: str, *options: str) -> str:
     """On loopback, a round trip is the two calls of the client."""
-    nodes = ({"command": "IP=$NODE_IP; exec " + COMMANDS[work.server]} if work.server in COMMANDS
+    nodes: dict[str, object] = (
+             {"command": "IP=$NODE_IP; exec " + COMMANDS[work.server]} if work.server in COMMANDS
              else {"program": work.server, "config": {"durable": "yes"} if work.server == "broker" else {}})
     load = " ".join(["./load", *work.words("10.0.0.1", "$SIZE", work.operations())])
     with tempfile.TemporaryDirectory() as folder:

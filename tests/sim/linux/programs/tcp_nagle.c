@@ -44,7 +44,7 @@ new_connection(void)
 
     listen(listener, 1);
     client = socket(AF_INET, SOCK_STREAM, 0);
-    connect(client, AT(address));
+    (void)connect(client, AT(address));
     server = accept(listener, NULL, NULL);
 }
 
