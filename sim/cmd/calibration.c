@@ -51,13 +51,15 @@ count_work(const Calibration *self, CalibrationLoad *load, GError **error)
                               ?: run_metric(&result, METRIC(operations_ok)));
     if (status != RUN_PASS || operations == 0 || work->inputs == 0) {
         g_set_error(
-            error, G_OPTION_ERROR, 0, "with %s, %s", load->sets[0],
-            status != RUN_PASS ? "the scenario does not pass; see `seedbed run`"
-            : work->inputs == 0 ? "no client talks to these nodes"
+            error, G_OPTION_ERROR, 0, "with %s and %s: %s", load->sets[0], own,
+            status == RUN_VIOLATED ? result.violations[0].message
+            : status != RUN_PASS   ? result.unknown
+            : work->inputs == 0    ? "no client talks to these nodes"
                                 : "no operation succeeds; if a Linux program "
                                   "makes them, give --operations");
         return false;
     }
+    load->busy_ppb = run_metric(&result, METRIC(busiest_cpu_ppb));
     load->counts[INPUT] = (double)work->inputs / operations;
     load->counts[BYTE] = (double)work->bytes / operations;
     load->counts[CALL] = (double)work->calls / operations;

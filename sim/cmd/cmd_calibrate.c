@@ -11,6 +11,8 @@
 #define VERB "calibrate"
 /* A simulated CPU time may be off by this share of the live one. */
 #define TOLERANCE 0.25
+/* Under less load, inputs share fewer calls than in the load test. */
+#define BUSY_MIN_PPB 200'000'000u
 
 static bool
 refuse(GError **error, const char *option, const char *found,
@@ -61,10 +63,13 @@ read_scenario(Calibration *self, const char *name, const char *key,
     }
     if (good && client == NULL) {
         good = refuse(error, "SCENARIO", run->scenario, "one with clients");
+    } else if (good && scenario->groups[self->group].service_time > 0) {
+        good = refuse(error, "SCENARIO", "service_time",
+                      "none, because it adds to the costs");
     } else if (good) {
         self->path = g_intern_string(scenario->groups[self->group].path);
         self->costs = scenario->groups[self->group].cpu;
-        self->costs.input = 0; /* so that the others are known */
+        self->costs.input = SIM_US; /* any first estimate */
         scenario_cpu_fill(&self->costs, "");
         key = key                            ? key
               : client->command.text != NULL ? "clients.0.variables.SIZE"
@@ -79,7 +84,7 @@ read_scenario(Calibration *self, const char *name, const char *key,
 
 /* Prints the costs, or why they explain nothing. Returns the exit code. */
 static int
-conclude(const Calibration *self)
+conclude(const Calibration *self, const CommandOptions *given, bool own_load)
 {
     g_autofree char *text = calibration_text(&self->costs);
     double least = INFINITY, most = 0;
@@ -99,6 +104,14 @@ conclude(const Calibration *self)
     }
     for (const CalibrationLoad *at = self->loads;
          at < self->loads + self->count; at++) {
+        if (own_load && at->busy_ppb > 0 && at->busy_ppb < BUSY_MIN_PPB) {
+            command_complain(
+                VERB,
+                "with %s, the CPU works for %.2g %% of the time, "
+                "expected a full load; add clients, and remove their pauses",
+                at->sets[0], (double)at->busy_ppb / 1e7);
+            return RUN_BAD_ARGUMENTS;
+        }
         if (fabs(at->simulated_ns / at->live_ns - 1) > TOLERANCE) {
             command_complain(
                 VERB,
@@ -108,8 +121,15 @@ conclude(const Calibration *self)
             return RUN_UNKNOWN;
         }
     }
-    printf("# A key of %.*s\ncpu: %s\n", (int)strlen(self->path) - 1,
-           self->path, text);
+    if (given->json) {
+        printf("{\"input_ns\": %" G_GUINT64_FORMAT
+               ", \"byte_ps\": %" G_GUINT64_FORMAT
+               ", \"call_ns\": %" G_GUINT64_FORMAT "}\n",
+               self->costs.input, self->costs.byte_ps, self->costs.call);
+    } else if (!given->quiet) {
+        printf("# A key of %.*s\ncpu: %s\n", (int)strlen(self->path) - 1,
+               self->path, text);
+    }
     return RUN_PASS;
 }
 
@@ -133,6 +153,8 @@ cmd_calibrate(int argc, char **argv)
         {"program", 0, 0, G_OPTION_ARG_STRING, &program,
          "measure a built-in program on this machine",
          "raft-kv|broker|platform"},
+        COMMAND_JSON(&given.json),
+        COMMAND_QUIET(&given.quiet),
         {}};
     static const char *const programs[] = {"raft-kv", "broker", "platform",
                                            NULL};
@@ -180,8 +202,9 @@ cmd_calibrate(int argc, char **argv)
         good =
             refuse(&error, "--program", program, "raft-kv, broker or platform");
     }
-    status = good && calibration_solve(&self, &error) ? conclude(&self)
-                                                      : RUN_BAD_ARGUMENTS;
+    status = good && calibration_solve(&self, &error)
+                 ? conclude(&self, &given, program == NULL)
+                 : RUN_BAD_ARGUMENTS;
     if (error != NULL) {
         command_complain(VERB, "%s", error->message);
     }

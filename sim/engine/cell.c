@@ -359,6 +359,9 @@ boot(Cell *cell)
     g_assert(cell->operations->len == 0 && cell->inbox->length == 0);
     cell->boot = cell->incarnation;
     cell->booted_at = cell->now;
+    if (cell->cpu != NULL) {
+        cell->cpu->arrived = cell->cpu->service = 0; /* of a step that died */
+    }
     if (cell->disk != NULL && cell->powered && cell->incarnation > 1) {
         /* The files that START lists are durable. */
         if (disk_reopen(cell->disk)) {

@@ -286,9 +286,9 @@ whole(Effect *effect, size_t size)
 
 /* On a smooth way there and back, TCP only keeps single packets in order. */
 static bool
-needs_tcp(const Cell *cell, NodeId peer, CellLink *way)
+is_rough(const Cell *cell, NodeId peer, CellLink *way)
 {
-    return cell_link_is_rough(way->link.config) ||
+    return cell_link_is_rough(way->link.config) || way->downlink != 0 ||
            (way->peer != 0 &&
             (cell_link_cut_back(cell, peer, way) ||
              (way->back != NULL && cell_link_is_rough(way->back))));
@@ -313,7 +313,7 @@ cell_effects_datagram(Cell *cell, NodeId peer, Channel channel, uint64_t seq,
         RARE(bytes->size > LINK_SEGMENT_SIZE || way->uses_tcp ||
              verdict == PARTITION_CUT || way->dial != NULL ||
              cell->uplink.rate != 0 ||
-             (as_live && needs_tcp(cell, peer, way))) &&
+             (as_live && is_rough(cell, peer, way))) &&
         tcp_datagram_send(cell, way, (CellHeld){peer, channel, seq, bytes})) {
         return;
     }

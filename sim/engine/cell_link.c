@@ -136,7 +136,8 @@ common_link(Cell *cell, NodeId peer, size_t size, bool as_live)
 
     if (config == NULL || config->rate != 0 || remembers(config) ||
         size > LINK_SEGMENT_SIZE || cell->uplink.rate != 0 ||
-        (as_live && cell_link_is_rough(config)) ||
+        (as_live && (cell_link_is_rough(config) ||
+                     cell_downlink_rate(cell->world->scenario, peer) != 0)) ||
         partition_check(cell->world->partition, cell->id, peer) !=
             PARTITION_OPEN ||
         ways_check(cell->world->ways, cell->id, peer) != PARTITION_OPEN) {

@@ -80,6 +80,7 @@ tcp_datagram_send(Cell *cell, CellLink *way, CellHeld datagram)
         cell_link_check(cell, peer, way) != PARTITION_CUT) {
         end = tcp_add(cell, link, datagram.seq);
         end->board.acked_at = MIN(way->ordered_at, cell->now);
+        end->last_arrival = way->ordered_at;
     }
     if (end != NULL && as_live) {
         probe_idle(cell, way, end);

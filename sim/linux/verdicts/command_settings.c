@@ -204,7 +204,16 @@ add_antithesis(GPtrArray *settings, const Scenario *scenario, NodeId id,
 static bool
 knows_cpu(const Scenario *scenario, const ScenarioGroup *nodes)
 {
-    return (nodes ?: scenario->groups)->cpu.call != SCENARIO_CPU_UNKNOWN;
+    bool known = false;
+
+    for (unsigned i = 0; i < scenario->group_count; i++) {
+        const ScenarioCpu *costs = &scenario->groups[i].cpu;
+
+        known |= (nodes == NULL || nodes == &scenario->groups[i]) &&
+                 costs->call != SCENARIO_CPU_UNKNOWN &&
+                 (costs->input | costs->byte_ps | costs->call) != 0;
+    }
+    return known;
 }
 
 GPtrArray *

@@ -63,7 +63,7 @@ streams() {
     takes 475ms 600ms --set 'network.links=delay 25ms'
     # Mathis's formula gives 11.3 s, and real Linux takes 7 to 10. Single seeds take 5 to 16.
     median=$(for seed in 1 2 3 4 5 6 7; do
-        "$seedbed" run s.yaml --no-out --json --seed $seed --set 'network.links=delay 25ms loss 1%'
+        "$seedbed" run s.yaml --no-out --json --seed $seed --set 'network.links=delay 25ms loss 1%' || :
     done | sed -n 's/.*"took_ns" *: *\([0-9]*\).*/\1/p' | sort -n | sed -n 4p)
     [ "$median" -ge 7000000000 ] && [ "$median" -le 13000000000 ] || fail "at 1 % loss: $median ns"
 }

@@ -67,6 +67,12 @@ if command -v redis-server >/dev/null; then
     expect 0 "$seedbed" run free.yaml --no-out --set 'expect.criteria=[throughput >= 500/s]'
     expect 0 "$seedbed" run free.yaml --no-out --set nodes.cpu.input=10us
     expect 0 "$seedbed" run free.yaml --no-out --set nodes.service_time=10us
+    for cpus in 1 4; do # more CPUs are never slower
+        expect 0 "$seedbed" run free.yaml --no-out --json --set expect=null --set network.floor=100ns \
+            --set nodes.cpus=$cpus --set 'nodes.cpu={input: 1 us, call: 0}'
+        rate=$(sed -n 's/.*"steady_throughput_milli_per_s" *: *\([0-9]*\).*/\1/p' stdout)
+        [ "$rate" -ge $((${one:=$rate} / 100 * 98)) ] || fail "1 CPU serves $one, but 4 serve $rate"
+    done
     # Ten commands in one write cost ten inputs.
     expect 0 "$seedbed" run free.yaml --no-out --set nodes.cpu.input=1ms \
         --set 'expect.criteria=[took_ns >= 10 ms, took_ns <= 11 ms]' --set 'clients.0.script=|
@@ -119,5 +125,7 @@ s.yaml --cpu 100B=11us|two to eight --cpu
 s.yaml --cpu 100B=11 --cpu 8KiB=37us|a size and a time
 s.yaml --cpu 100B=11us --cpu 110B=12us|expected a wider range
 s.yaml --cpu 100B=11us --cpu 8KiB=37us --group web|a name of nodes.groups
+s.yaml --cpu 100B=11us --cpu 8KiB=37us --set nodes.service_time=1us|adds to the costs
+kv.yaml --cpu 100B=11us --cpu 8KiB=37us --set expect=null --set duration=2s --set clients.0.outstanding=1 --set clients.0.think=9ms|expected a full load
 --program swim|raft-kv, broker or platform
 END

@@ -86,7 +86,10 @@ static long
 read_clock(long clock, struct timespec *out)
 {
     bool wall = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE;
-    bool multi = machine_facts.cpus > 1;
+    /* Measured costs must not grow with the CPUs, so only runtimes get this. */
+    bool multi =
+        machine_facts.cpus > 1 && (border_cost(SIM_US) == SIM_US ||
+                                   thread_current->process->generates_code);
     long result = SYS_clock_gettime;
 
     vdso_readings_left -= vdso_readings_left > 0;
