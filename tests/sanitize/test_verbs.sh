@@ -72,6 +72,9 @@ clients: [{script: 'send(1, {}) assert(receive("500 ms")) assert(not receive("10
 END
 verb 0 ask cut.yaml --set 'faults={}' --set expect.operations=1 --out asked --set \
     'question={vary: {disk.sync: [1 ms, 9 ms]}, want: lowest latency.p50, limits: [availability >= 50%], seeds: 8}'
+verb 0 calibrate cut.yaml --cpu 100B=20us --cpu 8KiB=60us --set 'faults={}' --set duration=510ms \
+    --set 'clients=[{count: 8, start: 500 ms, think: 0 ms, mix: {write: 1}}]' --set disk.sync=1us \
+    --set expect.operations=1
 verb 0 mutate ping.yaml --repeat 1 --for 1h
 echo 'print(#nodes)' >count.lua
 verb 0 script count.lua --nodes unix:nobody

@@ -36,8 +36,12 @@ add_point(JsonBuilder *json, const QuestionAnswer *answer,
 static JsonNode *
 json_of(const QuestionAnswer *answer)
 {
-    static const char *const outcomes[] = {"unfinished", "unmeasured",
-                                           "unknown", "none", "found"};
+    static const char *const outcomes[] = {[QUESTION_UNFINISHED] = "unfinished",
+                                           [QUESTION_UNMEASURED] = "unmeasured",
+                                           [QUESTION_UNKNOWN] = "unknown",
+                                           [QUESTION_FREE_CPU] = "unknown",
+                                           [QUESTION_NONE] = "none",
+                                           [QUESTION_FOUND] = "found"};
     g_autofree char *title = question_words_title(answer);
     g_autoptr(JsonBuilder) json = json_builder_new();
 

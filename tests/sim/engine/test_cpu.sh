@@ -91,7 +91,10 @@ question: {vary: {clients.0.config.rate: [500/s, 4000/s]}, want: highest, limits
 END
 expect 2 "$seedbed" ask ask.yaml --no-out
 tr '\n' ' ' <stdout | grep -q 'no answer, because with 4,*000/s a CPU of unknown cost' || fail "$(cat stdout)"
-expect 0 "$seedbed" ask ask.yaml --no-out --set nodes.cpu.input=10us
+expect 2 "$seedbed" ask ask.yaml --no-out --json
+says '"outcome" : "unknown"'
+expect 0 "$seedbed" ask ask.yaml --no-out --json --set nodes.cpu.input=10us
+says '"outcome" : "found"'
 
 # Built-in programs have costs, also for each request of a batch.
 cat >kv.yaml <<'END'
