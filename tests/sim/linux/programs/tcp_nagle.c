@@ -44,7 +44,9 @@ new_connection(void)
 
     listen(listener, 1);
     client = socket(AF_INET, SOCK_STREAM, 0);
-    (void)connect(client, AT(address));
+    if (connect(client, AT(address)) != 0) {
+        _exit(1);
+    }
     server = accept(listener, NULL, NULL);
 }
 
