@@ -59,7 +59,6 @@ count_work(const Calibration *self, CalibrationLoad *load, GError **error)
                                   "makes them, give --operations");
         return false;
     }
-    load->busy_ppb = run_metric(&result, METRIC(busiest_cpu_ppb));
     load->counts[INPUT] = (double)work->inputs / operations;
     load->counts[BYTE] = (double)work->bytes / operations;
     load->counts[CALL] = (double)work->calls / operations;

@@ -14,7 +14,6 @@ typedef struct CalibrationLoad {
     uint64_t operations; /* of a run; 0: those that its clients state */
     double live_ns;      /* CPU time of an operation */
     double counts[3];    /* of an operation: inputs, bytes and calls */
-    uint64_t busy_ppb; /* of the busiest CPU; 0: the run is too short to tell */
     double simulated_ns; /* with the costs that were found */
 } CalibrationLoad;
 

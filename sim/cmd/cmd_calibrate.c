@@ -11,8 +11,6 @@
 #define VERB "calibrate"
 /* A simulated CPU time may be off by this share of the live one. */
 #define TOLERANCE 0.25
-/* Under less load, inputs share fewer calls than in the load test. */
-#define BUSY_MIN_PPB 200'000'000u
 
 static bool
 refuse(GError **error, const char *option, const char *found,
@@ -84,7 +82,7 @@ read_scenario(Calibration *self, const char *name, const char *key,
 
 /* Prints the costs, or why they explain nothing. Returns the exit code. */
 static int
-conclude(const Calibration *self, const CommandOptions *given, bool own_load)
+conclude(const Calibration *self, const CommandOptions *given)
 {
     g_autofree char *text = calibration_text(&self->costs);
     double least = INFINITY, most = 0;
@@ -104,14 +102,6 @@ conclude(const Calibration *self, const CommandOptions *given, bool own_load)
     }
     for (const CalibrationLoad *at = self->loads;
          at < self->loads + self->count; at++) {
-        if (own_load && at->busy_ppb > 0 && at->busy_ppb < BUSY_MIN_PPB) {
-            command_complain(
-                VERB,
-                "with %s, the CPU works for %.2g %% of the time, "
-                "expected a full load; add clients, and remove their pauses",
-                at->sets[0], (double)at->busy_ppb / 1e7);
-            return RUN_BAD_ARGUMENTS;
-        }
         if (fabs(at->simulated_ns / at->live_ns - 1) > TOLERANCE) {
             command_complain(
                 VERB,
@@ -202,9 +192,8 @@ cmd_calibrate(int argc, char **argv)
         good =
             refuse(&error, "--program", program, "raft-kv, broker or platform");
     }
-    status = good && calibration_solve(&self, &error)
-                 ? conclude(&self, &given, program == NULL)
-                 : RUN_BAD_ARGUMENTS;
+    status = good && calibration_solve(&self, &error) ? conclude(&self, &given)
+                                                      : RUN_BAD_ARGUMENTS;
     if (error != NULL) {
         command_complain(VERB, "%s", error->message);
     }

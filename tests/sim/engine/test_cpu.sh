@@ -129,6 +129,5 @@ s.yaml --cpu 100B=11 --cpu 8KiB=37us|a size and a time
 s.yaml --cpu 100B=11us --cpu 110B=12us|expected a wider range
 s.yaml --cpu 100B=11us --cpu 8KiB=37us --group web|a name of nodes.groups
 s.yaml --cpu 100B=11us --cpu 8KiB=37us --set nodes.service_time=1us|adds to the costs
-kv.yaml --cpu 100B=11us --cpu 8KiB=37us --set expect=null --set duration=2s --set clients.0.outstanding=1 --set clients.0.think=9ms|expected a full load
 --program swim|raft-kv, broker or platform
 END
