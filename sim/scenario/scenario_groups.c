@@ -364,11 +364,13 @@ scenario_region(const Scenario *scenario, NodeId id)
     NodeId machine = scenario_machine(scenario, id);
     const ScenarioGroup *nodes = scenario_node_group(scenario, machine);
     const ClientGroup *clients = scenario_client_group(scenario, id);
-    const char *name =
-        nodes == NULL            ? (clients != NULL ? clients->region : NULL)
-        : nodes->regions != NULL ? nodes->regions[machine - nodes->first]
-                                 : NULL;
+    const char *name = NULL;
 
+    if (nodes != NULL && nodes->regions != NULL) {
+        name = nodes->regions[machine - nodes->first];
+    } else if (nodes == NULL && clients != NULL) {
+        name = clients->region;
+    }
     return g_strcmp0(name, SCENARIO_NO_REGION) != 0 ? name : NULL;
 }
 

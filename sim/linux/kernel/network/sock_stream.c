@@ -95,11 +95,12 @@ static void
 offer(Sock *sock, bool corks)
 {
     size_t size = sock->corked.size;
+    size_t tail = corks ? size % PORTS_MSS : 0;
     bool waits = sock->peer != NULL && !sock->options[SOCK_NO_DELAY] &&
                  delayed_ack_waits(&sock->peer->ack, border_now) &&
                  size < sock_stream_segment(sock);
 
-    push(sock, waits ? size : corks ? size % PORTS_MSS : 0, false);
+    push(sock, waits ? size : tail, false);
     if (sock->corked.size > 0 && (waits || !sock->retry.set)) {
         sock->retry.ring = waits ? on_ack_time : on_cork_time;
         sock->retry.owner = sock;
